@@ -103,7 +103,8 @@ def set_visibility(
             require_confirmed(release_obstacles([row]), confirmed)
         row.shown_until, row.public_at = shown_until, shown_until and public_at
         row.waits_for = None if row.started_at else row.waits_for
-        row.save(update_fields=["shown_until", "public_at", "waits_for"])
+        row.hides_if_graded = False
+        row.save(update_fields=["shown_until", "public_at", "waits_for", "hides_if_graded"])
         if row.is_knockout and not row.withholds:  # so that hiding it again hides everything
             row.jobs.update(revealed_at=None)
         clock = partial(format_moment, zone=row.course.zone)

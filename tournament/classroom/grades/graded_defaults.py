@@ -36,20 +36,22 @@ def lock_affected(grading: Grading, *, is_new: bool) -> list[Tournament]:
     return [one for one in locked if one.pk in started or not one.started_at]
 
 
-def hide_results_by_default(grading: Grading, affected: list[Tournament]) -> None:
-    """Hide the results that the grading uses, unless staff chose to show them."""
+def hide_results_by_default(grading: Grading, affected: list[Tournament]) -> list[Tournament]:
+    """Hide and return the tournaments that the grading uses, unless staff chose to show them."""
     by_default = Series.objects.filter(hides_if_graded=True)
     if by_default.filter(pk=grading.series_id or 0).update(**_HIDING):
         runs = [one for one in affected if one.series_id == grading.series_id]
     else:
         own = (one for one in affected if one.pk == grading.tournament_id)
         runs = [one for one in own if (one.series or one).hides_if_graded]
-    for run in (one for one in runs if not one.visibility.is_restricted):
+    public = [one for one in runs if not one.visibility.is_restricted]
+    for run in public:
         Tournament.objects.filter(pk=run.pk).update(**_HIDING)
         if run.started_at:
             update_totals(run)
         sentence = "Results are hidden until their release, because they are now graded."
         record(tournament=run, action=Action.EDIT, sentence=sentence)
+    return public
 
 
 def follow_default_seeds(affected: list[Tournament]) -> None:

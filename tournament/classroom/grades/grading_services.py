@@ -23,6 +23,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
+from tournament.pipeline.planning.start_guard import MISSING_BASELINES
 
 from . import calculated
 from .gradebook import weights
@@ -56,7 +57,7 @@ def save(
     regrade_from: date | None = None,
     reprices: bool = False,
     **fields: object,
-) -> None:
+) -> list[Tournament]:
     """Create or update a grading, and notify teams of a change. Released grades do not change.
 
     Started runs of a series keep their old terms, unless they are on or after `regrade_from`.
@@ -64,7 +65,7 @@ def save(
     runs whose marking scheme has the same parts. Only `reprices` raises the price of late code.
 
     `seen` is the grading's `version_of` when its form was opened. Raises EditConflict if it is
-    given and the grading has changed since.
+    given and the grading has changed since. Returns the started tournaments that it has hidden.
     """
     lock(grading.course_id)
     stored = _unchanged(grading, seen, fields) if grading.pk else None
@@ -82,7 +83,7 @@ def save(
         if not attached.first():
             raise Refusal("The tournament has been deleted. Choose another one.")
     grading.save(update_fields=fields if grading.pk else None)
-    hide_results_by_default(grading, affected)
+    hidden = hide_results_by_default(grading, affected)
     follow_default_seeds(affected)
     if grading.series_id:
         announce_change(stored, after)
@@ -90,6 +91,7 @@ def save(
     else:  # One tournament is quick to grade, so the preview need not wait for a worker.
         calculated.refresh(grading)
         announce_change(stored, after)
+    return [one for one in hidden if one.started_at]
 
 
 def edited(
@@ -127,10 +129,14 @@ def _has_moved(old: Grading, new: Grading) -> bool:
 
 
 def started_runs(grading: Grading) -> QuerySet[Tournament]:
-    """Return the series' started runs, oldest first. Their terms are fixed."""
+    """Return the series' runs whose terms are fixed, oldest first.
+
+    That begins with the request to start, unless the run waits for a baseline that its marks need.
+    """
     states = (TournamentState.STARTING, *STARTED_STATES)
     runs = Tournament.objects.filter(series=grading.series_id or 0, state__in=states)
-    return runs.order_by("night")
+    waiting = runs.filter(waits_for__icontains=f'"{MISSING_BASELINES}')
+    return runs.exclude(pk__in=waiting).order_by("night")
 
 
 @transaction.atomic

@@ -12,7 +12,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Course
 from tournament.domain.tournaments.entrants import candidates
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import STARTED_WITH_ALL_TEAMS, TournamentState
 
 MAX_NAME = 42  # leaves space for the date in each tournament's name
 
@@ -41,7 +41,7 @@ class Series(models.Model):
     # The field values for each new tournament, and the primary keys of the chosen teams.
     pattern = models.JSONField(default=dict)
     teams = models.JSONField(default=list)
-    # Set in the copy of a series for selected teams. See `start_guard`.
+    # Set in the copy of a series for selected teams, until staff select teams of the new course.
     needs_teams = models.BooleanField(default=False, db_default=False)
     shown_until = models.DateTimeField(null=True)
     public_at = models.DateTimeField(null=True)
@@ -82,6 +82,11 @@ class Series(models.Model):
     @property
     def open_drafts(self) -> models.QuerySet[Tournament]:
         return open_drafts().filter(series=self)
+
+    @property
+    def awaits_teams(self) -> bool:
+        """True until staff of a copied league select its teams, or start a run with all teams."""
+        return self.needs_teams and not self.nights.filter(STARTED_WITH_ALL_TEAMS).exists()
 
     def candidates(self) -> models.QuerySet[Team]:
         """Return the teams that take part in a future run if they have a ready submission."""

@@ -21,8 +21,10 @@ from tournament.core.obstacles import Confirmed
 from tournament.domain.accounts.names import same_name_key
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import GRANTED, AuditEvent, Extension, Tournament
-from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.states import UPCOMING_STATES, TournamentState
 from tournament.domain.tournaments.visibility_settings import current_fields
 from tournament.pipeline import controls
 from tournament.pipeline.planning.drafts import create_tournament, save_draft
@@ -69,11 +71,25 @@ def change(
         before, now = copy(row), timezone.now()
         for name, value in fields.items():
             setattr(row, name, value)
+        if row.needs_teams and row.teams:
+            _give_teams_to_waiting_runs(row, actor)
         if (row.publish_weekday, row.publish_time) != (before.publish_weekday, before.publish_time):
             row.next_publication_at = row.publication_after(now)
         return _settle_dates(before, row, now)
 
     return apply_edit(series, actor, edit, confirmed)
+
+
+def _give_teams_to_waiting_runs(series: Series, actor: controls.Actor) -> None:
+    """Apply a copied league's first selection to the runs that other edits no longer reach."""
+    series.needs_teams = False
+    runs = series.nights.filter(state__in=UPCOMING_STATES, all_ready=True)
+    for run in runs.select_for_update().order_by("pk"):
+        if not series.open_drafts.filter(pk=run.pk).exists():
+            Tournament.objects.filter(pk=run.pk).update(all_ready=False)
+            run.teams.set(series.course.teams.filter(pk__in=series.teams))
+            sentence = "Took the teams that were selected for the league."
+            record(tournament=run, actor=actor, action=Action.EDIT, sentence=sentence)
 
 
 def apply_edit(

@@ -26,6 +26,10 @@ from .columns import ColumnCopy
 from .dates import Shift, ShiftedDate
 
 _WEEK = timedelta(weeks=1)
+_FOR_SELECTED_TEAMS = (
+    "It was for selected teams. The copy does not start until you select teams, or start it for"
+    " all teams."
+)
 _TIMES = [name for name, one in SETTINGS.items() if one.kind in (Kind.TIME, Kind.DEADLINE)]
 
 
@@ -94,7 +98,8 @@ def copy_tournament(tournament: Tournament, term: NextTerm) -> TournamentCopy:
         settings[name] = _shifted(copy, SETTINGS[name].label, settings[name], term)
     selected = None if tournament.all_ready else list(tournament.teams.all())
     if selected is not None:
-        settings["starts_itself"] = False  # until staff have selected the new teams
+        settings["starts_itself"] = False
+        copy.warnings.append(_FOR_SELECTED_TEAMS)
     if results_setting(tournament.shown_until) == "frozen":
         copy.warnings.append("Its results were frozen. The copy hides all of them.")
     copy.own = {name: settings.pop(name) for name in ("name", *visibility._fields)}
@@ -138,7 +143,9 @@ def copy_series(series: Series, term: NextTerm) -> TournamentCopy:
     public_at = public_at and _shifted(copy, SETTINGS["public_at"].label, public_at, term)
     copy.own |= {"shown_until": until, "public_at": public_at}
     selected = list(Team.objects.filter(pk__in=series.teams)) if series.teams else None
-    copy.own["needs_teams"] = bool(selected)
+    copy.own["needs_teams"] = bool(selected) or series.awaits_teams
+    if copy.own["needs_teams"]:
+        copy.warnings.append(_FOR_SELECTED_TEAMS)
     _adopt(copy, series.pattern, selected, term)
     return copy
 
@@ -213,10 +220,6 @@ def _adopt(
     copy.settings = dict(settings)
     if selected is not None:
         copy.settings["baselines"] = [team.pk for team in selected if team.is_baseline]
-        copy.warnings.append(
-            "It was for selected teams. The copy does not start until you select teams, or start it"
-            " for all teams."
-        )
     _keep_baselines(copy, term)
     _keep_layouts(copy, term)
     if (slug := settings.get("seeded_from")) and slug not in term.tournaments:

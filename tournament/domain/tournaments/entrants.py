@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from django.db.models import Case, F, OuterRef, Q, QuerySet, Subquery, When
 from django.db.models.functions import Coalesce
+from django.utils import timezone
 
 from tournament.core.background.work import WorkState
 from tournament.core.database.folding import fold
@@ -27,6 +28,7 @@ from tournament.domain.tournaments.conditions import is_barred
 from tournament.domain.tournaments.deadlines import cutoff
 from tournament.domain.tournaments.extra_time import is_in_force
 from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
+from tournament.domain.tournaments.states import TournamentState
 
 if TYPE_CHECKING:
     from tournament.domain.agents.active_version import AgentWithPriority
@@ -221,6 +223,10 @@ def _by_deadline(
         chosen = choices.exclude(agent=None)
         ends |= {team: in_window[team] for team in chosen.values_list("team", flat=True)}
     later = {team: end for team, end in ends.items() if closes and end and end > closes}
+    if tournament.state == TournamentState.STARTING and (closed := cutoff(tournament)):
+        # Staff may add a baseline while the start waits, for example for the one that it replaces.
+        added = teams.filter(is_baseline=True).exclude(agents__uploaded_at__lte=closed)
+        later = dict.fromkeys(added.values_list("pk", flat=True), timezone.now()) | later
     yield tournament, teams.exclude(pk__in=later) if later else teams
     for until in set(later.values()):
         extended = copy(tournament)

@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce
+from django.urls import reverse
 
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import AnyCourse
@@ -30,6 +31,7 @@ from tournament.domain.tournaments.states import (
     LIVE_STATES,
     OPEN_JOB_STATES,
     STARTED_STATES,
+    STARTED_WITH_ALL_TEAMS,
     JobState,
     TournamentState,
 )
@@ -208,16 +210,27 @@ def course_todos(course: AnyCourse, series: int | None = None) -> list[TodoItem]
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
     tournaments = Tournament.objects.filter(Q(series=series) if series else Q(), course=course)
     is_waiting = Q(state=TournamentState.STARTING) | Q(waits_for__isnull=False)
+    answered = Tournament.objects.filter(STARTED_WITH_ALL_TEAMS, series=OuterRef("series"))
+    is_copy = Q(state=TournamentState.DRAFT, all_ready=True, series__needs_teams=True)
     found = (
         tournaments.exclude(state=TournamentState.CANCELLED)
-        .filter(Q(pk__in=undecided.values("tournament")) | is_waiting)
-        .annotate(undecided=Coalesce(number, 0))
+        .annotate(undecided=Coalesce(number, 0), lacks_teams=is_copy & ~Exists(answered))
+        .filter(Q(pk__in=undecided.values("tournament")) | is_waiting | Q(lacks_teams=True))
         .order_by("-started_at")
     )
     needs = [
         replace(need, sentence=f"{t.name}: {need.sentence}")
         for t in found
         for need in _undecided(t, t.undecided) + _start_todos(t) + _waits(t)
+    ]
+    needs += [
+        TodoItem(
+            f"{t.name}: The league was for selected teams. Select them, or this run will wait.",
+            reverse("series:settings", args=[t.series_id]),
+            link="Select teams",
+        )
+        for t in found
+        if vars(t)["lacks_teams"]
     ]
     needs += [
         TodoItem(f"{t.name}: {sentence}", t.get_absolute_url(), link="Open tournament")

@@ -54,6 +54,7 @@ UPCOMING_STATES = (TournamentState.DRAFT, TournamentState.STARTING)
 STARTED_STATES = (*LIVE_STATES, TournamentState.FINISHED)
 # The members of a team in one of these states are graded as if they had not taken part.
 ABSENT_STATES = (EntryState.WITHDRAWN, EntryState.UNRANKED)
+STARTED_WITH_ALL_TEAMS = models.Q(all_ready=True, started_at__isnull=False)
 ENTERED = ~models.Q(state=EntryState.UNRANKED)
 """Filter for the entries that belong to their tournament, even if they were removed later."""
 

@@ -6,6 +6,7 @@ may confirm it.
 
 from __future__ import annotations
 
+from datetime import date
 from itertools import chain
 
 from tournament.core.digests import repr_digest
@@ -24,6 +25,7 @@ from tournament.pipeline.release_guard import late_code_obstacle
 from tournament.pipeline.submissions.fitness import entrant_obstacles
 
 OPEN_DEADLINE, UNCHECKED = "open-deadline", f"{PENDING}-uploads"
+MISSING_BASELINES = "baselines-"
 
 
 def start_obstacles(tournament: Tournament, plan: Plan) -> list[Obstacle]:
@@ -71,14 +73,11 @@ def _unchecked_uploads(tournament: Tournament, plan: Plan) -> list[Obstacle]:
 
 
 def _unselected_teams(tournament: Tournament) -> list[Obstacle]:
-    """Once a run has started with all teams, the later ones need no confirmation."""
     series = tournament.series
-    if not (series and series.needs_teams and tournament.all_ready):
-        return []
-    if series.nights.filter(all_ready=True, started_at__isnull=False).exists():
+    if not (series and tournament.all_ready and series.awaits_teams):
         return []
     cause = f"{series} was for selected teams in the previous course, and none are selected here."
-    remedy = "Revert this run to a draft and select its teams, or confirm a start with all teams."
+    remedy = "Select them in the league's settings, or confirm a start with all teams."
     return [Obstacle("unselected-teams", cause, remedy)]
 
 
@@ -92,7 +91,8 @@ def _missing_baselines(tournament: Tournament, plan: Plan) -> list[Obstacle]:
         lacking = grading.terms_of(tournament.pk).scheme.lacks(playing)
         # Marks may keep a retired baseline for the earlier runs, so staff confirm that only once.
         started = Tournament.objects.filter(graded_by(grading.scope), state__in=STARTED_STATES)
-        if lacking and (last := started.order_by("started_at").last()):
+        earlier = started.filter(night__lt=tournament.night or date.min).order_by("night")
+        if lacking and (last := earlier.last()):
             played = set(last.entries.filter(team__is_baseline=True).values_list("team", flat=True))
             lacking -= grading.terms_of(last.pk).scheme.lacks(played)
         if lacking:
@@ -100,9 +100,9 @@ def _missing_baselines(tournament: Tournament, plan: Plan) -> list[Obstacle]:
             names = listed([team.name for team in teams]) if teams else "a baseline"
             found.append(
                 Obstacle(
-                    f"baselines-{repr_digest((grading.pk, sorted(lacking)))[:8]}",
+                    f"{MISSING_BASELINES}{repr_digest((grading.pk, sorted(lacking)))[:8]}",
                     f"Some marks of “{grading}” cannot be earned without {names}.",
-                    "Let the baseline play, or change the marks and regrade this run.",
+                    "Let the baseline play, or change the marks.",
                 )
             )
     return found

@@ -116,7 +116,9 @@ class GradingForm(MarksForm):
         self._started_days = days = [day for (day,) in runs if day] if has_runs else []
         if not (days and grading.series):
             return
-        choices = [("", "the next run" if grading.series.next_at else "no run (none is left)")]
+        waiting = grading.series.nights.filter(state=TournamentState.STARTING)
+        is_left = grading.series.next_at or waiting.exists()
+        choices = [("", "the next run" if is_left else "no run (none is left)")]
         choices += [(str(day), f"the run of {day:%-d %b}") for day in reversed(days)]
         self.fields["regrade_from"] = forms.TypedChoiceField(
             label="Apply from",

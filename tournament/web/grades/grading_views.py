@@ -14,6 +14,7 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
 from tournament.core.errors import EditConflict, Refusal
 from tournament.core.number_parsing import format_number
+from tournament.core.plurals import listed
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
@@ -117,7 +118,7 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
     elif is_saved:
         seen, before = form.cleaned_data["seen"], grading.terms
         try:
-            grading_services.save(
+            hidden = grading_services.save(
                 grading=grading, seen=seen, regrade_from=since, reprices=reprices, **form.settings
             )
         except EditConflict as conflict:
@@ -134,6 +135,9 @@ def _edit(request: HttpRequest, grading: Grading, **context: object) -> HttpResp
                 text += " The grades were recalculated as previewed."
             elif grading.series_id and grading.earlier_terms and grading.terms != before:
                 text += " Earlier runs keep their terms."
+            if hidden:
+                names = listed([one.name for one in hidden])
+                text += f" The results of {names} are now hidden until you release them."
             messages.success(request, text)
             return redirect(grading)
     response = render_grades_tab(request, grading, "grades/form.html", form=form, **context)

@@ -206,6 +206,15 @@ def test_an_archived_course_still_passes_on_automatic_starts(former, follow):
     assert {one.name for one in automatic} == {"Now", "Earlier"}
 
 
+@pytest.mark.parametrize("was_answered", [False, True])
+def test_a_league_that_still_needs_its_teams_passes_that_on(former, follow, was_answered):
+    series = league(needs_teams=True)
+    if was_answered:
+        single(series=series, night=date(2026, 4, 16))
+    assert ("selected teams" in warnings_of(former)) != was_answered
+    assert follow().series.get().needs_teams != was_answered
+
+
 def test_only_the_plan_is_copied(former, follow, ada, bobs_team, eves_team):
     baseline = add_baseline("Easy")
     cup = single(deadline="2026-04-17 12:00", teams=[bobs_team, baseline], starts_itself=True)

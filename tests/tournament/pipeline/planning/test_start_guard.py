@@ -1,8 +1,6 @@
 """Tests of the obstacles to a start, for a person and for the scheduler."""
 
-from dataclasses import replace
 from datetime import timedelta
-from decimal import Decimal
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -26,18 +24,13 @@ from tests.tournament.pipeline.planning.guarded_starts import (
 from tests.tournament.simulated_term import (
     DAY,
     HOUR,
-    make_baselines,
     notifications_of,
     tick,
     update_ratings,
 )
-from tournament.classroom.grades import grading_services
-from tournament.classroom.grades.models import Grading
-from tournament.classroom.marks.scheme import Measure, best_baseline, in_proportion
-from tournament.classroom.series import services as schedule
 from tournament.core import sandbox_backends
-from tournament.core.obstacles import Unconfirmed, keys_of
-from tournament.domain.agents.models import Agent, Check, Team
+from tournament.core.obstacles import Unconfirmed
+from tournament.domain.agents.models import Agent, Check
 from tournament.domain.courses.models import FIRST, Course
 from tournament.domain.tournaments.deadlines import format_moment
 from tournament.domain.tournaments.late_window import EARLY_START
@@ -297,92 +290,6 @@ def test_a_graded_run_waits_for_a_check_that_the_server_has_not_done(
     assert len(seeds(run)) == 2 + others
 
 
-def retire(team, is_retired=True):
-    Team.objects.filter(pk=team.pk).update(retired=is_retired)
-
-
-def marks_for(*baselines):
-    return Grading.fields_for([best_baseline({one.pk: Decimal(one.pk) for one in baselines})])
-
-
-@pytest.mark.parametrize("repair", ["baseline", "marks"])
-def test_a_run_waits_for_a_baseline_that_its_marks_need(teams, clock, course, ada, repair):
-    kept, gone = make_baselines(2)
-    season = graded(league(course, 1), **marks_for(kept, gone))
-    retire(gone)
-    wait(clock, HOUR)
-    run, grading = season.nights.get(), season.gradings.get()
-    (told,) = notifications_of(ada)
-    assert (run.state, gone.name in told, kept.name in told) == ("starting", True, False)
-    assert NoticeMail.objects.filter(notice__user=ada).count() == 1
-    if repair == "baseline":
-        retire(gone, False)
-    else:
-        grading_services.save(grading=grading, **marks_for(kept))
-        assert len(obstacles(run)) == 1, "The run keeps the marks of its deadline."
-        grading_services.save(grading=grading, regrade=True)
-    wait(clock, HOUR)
-    assert (waits_for(run), run.state, gone in seeds(run)) == ([], "finished", repair == "baseline")
-
-
-def test_staff_confirm_each_missing_baseline_once_for_a_league(teams, clock, course, ada):
-    first, second, third = make_baselines(3)
-    season = graded(league(course, 4), **marks_for(first, second, third))
-    wait(clock, HOUR)
-    retire(first)
-    qualifier(teams, "Friendly")
-    wait(clock, 7 * DAY)
-    (waiting,) = season.nights.filter(state="starting")
-    start_tournament(tournament=waiting, actor=ada, confirmed=waits_for(waiting))
-    wait(clock, 7 * DAY)
-    assert season.nights.filter(state="finished").count() == 3
-    retire(second)
-    _, obstacle = guard(season.nights.get(state="draft"))
-    assert (first.name in obstacle.cause, second.name in obstacle.cause) == (False, True)
-
-
-def test_a_baseline_is_needed_only_where_its_absence_puts_marks_out_of_reach(teams):
-    first, second = make_baselines(2)
-    share = in_proportion(Measure.MATCHES, Decimal(10))
-    against_second = replace(share, baselines=(second.pk,))
-    runs = [
-        graded(draft("Each"), **marks_for(first, second)),
-        graded(draft("Second"), **Grading.fields_for([against_second])),
-        graded(draft("Any"), **Grading.fields_for([share])),
-        draft("Friendly"),
-    ]
-    Agent.objects.filter(team=first).update(state="checking")
-    Check.objects.create(agent=first.agents.get())
-    assert list(map(obstacles, runs)) == [[UNCHECKED]] * 3 + [[]]
-    retire(first)
-    before = list(map(obstacles, runs))
-    assert list(map(len, before)) == [1, 0, 0, 0]
-    retire(second)
-    after = list(map(obstacles, runs))
-    assert list(map(len, after)) == [1, 1, 1, 0]
-    assert len({*before[0], *after[0], *after[1], *after[2]}) == 4, "Each needs its confirmation."
-    assert f"{first.name}, {second.name}" in guard(runs[0])[0].cause
-    assert "a baseline" in guard(runs[2])[0].cause
-
-
-def test_a_copied_league_for_selected_teams_waits_for_one_answer(teams, clock, course, ada):
-    season = league(course, 2, needs_teams=True)
-    wait(clock, HOUR)
-    first, second = season.nights.order_by("night")
-    assert (waits_for(first), len(notifications_of(ada))) == (["unselected-teams"], 1)
-    start_tournament(tournament=first, actor=ada, confirmed=waits_for(first))
-    assert obstacles(second) == [OPEN_DEADLINE]
-
-
-def test_a_copied_league_does_not_wait_once_it_has_its_teams(teams, clock, course, ada):
-    season = league(course, 2, needs_teams=True)
-    schedule.change(series=season, actor=ada, teams=[team.pk for team in teams[:2]])
-    wait(clock, HOUR)
-    assert set(seeds(season.nights.earliest("night"))) == set(teams[:2])
-    schedule.change(series=season, actor=ada, teams=[])
-    assert "unselected-teams" in obstacles(season.nights.latest("night"))
-
-
 @pytest.mark.parametrize("late_hours", [0, 24])
 def test_an_open_deadline_is_named_in_the_courses_time_zone(course, late_hours):
     Course.objects.update(time_zone="Asia/Tokyo")
@@ -398,17 +305,3 @@ def test_the_clock_waits_for_a_missing_backend(teams, settings, monkeypatch):
     run = make_tournament(state="starting", started_at=None, backend="native")
     (obstacle,) = explained(clock_obstacles(run, plan_of(run)))
     assert (obstacle.is_pending, obstacle.cause) == (True, plan_of(run).backend_problem)
-
-
-def test_the_clock_does_not_wait_for_what_was_confirmed(teams):
-    (gone,) = make_baselines(1)
-    retire(gone)
-    run = graded(draft("Week", 1), **marks_for(gone))
-    deadline, baseline = guard(run)
-    run.confirmed = keys_of([deadline]).split()
-    assert clock_obstacles(run, plan_of(run)) == [baseline]
-    run.confirmed = keys_of([deadline, baseline]).split()
-    assert clock_obstacles(run, plan_of(run)) == []
-    with pytest.raises(Unconfirmed) as refusal:
-        start_tournament(tournament=run, actor=None)
-    assert all(str(one) in str(refusal.value) for one in (deadline, baseline))

@@ -117,6 +117,19 @@ def test_grading_after_the_start_hides_results_while_more_can_come_in(
     assert TournamentTotals.objects.exists() == (not is_hidden)
 
 
+@pytest.mark.parametrize("is_chosen", [False, True])
+def test_staff_learn_that_marks_hid_a_running_tournament_unless_they_chose_to_show_it(
+    create, call, ada, client_of, is_chosen
+):
+    playing_teams(2)
+    call(f"{create('api', False)}/start")
+    if is_chosen:
+        controls.set_visibility(tournament=Tournament.objects.get(), actor=ada)
+    page = visit(client_of(ada), "/tournaments/cup/grades/").press("^Save")
+    assert hidden() == {not is_chosen}
+    assert ("Cup are now hidden" in page.text) == (not is_chosen)
+
+
 def test_editing_the_marks_does_not_hide_a_run_that_staff_released(create, call, ada):
     playing_teams(2)
     create("api", True)
