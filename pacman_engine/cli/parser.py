@@ -8,7 +8,6 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import TypeAlias
 
-from pacman_engine.cli.abbreviations import add_option
 from pacman_engine.cli.path_arguments import Paths, typed_path
 from pacman_engine.cli.shared_options import (
     IMAGE_HELP,
@@ -203,10 +202,8 @@ def _add_play(commands: Commands) -> None:
     parser.add_argument(
         "--logs", action="store_true", help="show the teams' output and how long their moves took"
     )
-    add_option(
-        parser,
+    parser.add_argument(
         "--gif",
-        shortest="--g",
         type=typed_path,
         metavar="FILE",
         help="save the match as an animated GIF",
@@ -241,10 +238,8 @@ def _add_check(commands: Commands) -> None:
     )
     parser.add_argument("team", type=typed_path, metavar="TEAM", help=_TEAM)
     add_main(parser, "--main")
-    add_option(
-        parser,
+    parser.add_argument(
         "--layout",
-        shortest="--l",
         action="append",
         default=[],
         type=typed_path,
@@ -366,10 +361,8 @@ def _add_verify(commands: Commands) -> None:
         "result. This needs both teams and the runtime image that the replay names",
     )
     for side in ("red", "blue"):
-        add_option(
-            parser,
+        parser.add_argument(
             f"--{side}",
-            shortest="--b" if side == "blue" else "",
             type=typed_path,
             metavar="TEAM",
             help=f"the {side} team: {_TEAM}",

@@ -9,7 +9,6 @@ import argparse
 from collections.abc import Callable, Sequence
 from itertools import pairwise
 
-from pacman_engine.cli.abbreviations import add_option
 from pacman_engine.cli.files import write_json
 from pacman_engine.cli.path_arguments import typed_path
 from pacman_engine.cli.shared_options import add_main, at_least
@@ -89,10 +88,8 @@ def _submit(add: AddCommand) -> argparse.ArgumentParser:
         metavar="TEXT",
         help="what changed; only your team and the staff can see this note",
     )
-    add_option(
-        parser,
+    parser.add_argument(
         "--timeout",
-        shortest="--t",
         type=at_least(0),
         default=_TIMEOUT,
         metavar="SECONDS",

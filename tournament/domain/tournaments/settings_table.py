@@ -106,16 +106,12 @@ class ApiKey:
 
 @dataclass(frozen=True)
 class Flag:
-    """A setting as an option of the `run` command. `choices` narrows those of the setting.
-
-    `shortest` is an abbreviation that must keep working, although a newer option also matches it.
-    """
+    """A setting as an option of the `run` command. `choices` narrows those of the setting."""
 
     option: str
     help: str
     metavar: str | None = None
     choices: tuple[str, ...] = ()
-    shortest: str = ""
 
 
 @dataclass(frozen=True)
@@ -311,8 +307,7 @@ _TABLE = (
         "mazes", Kind.SEEDS, Section.GAME, "Random mazes",
         "Seeds, such as 7, 42. Each generates one extra layout.",
         api=ApiKey("maze_seeds", "Each seed generates one extra layout, in the `maze_dialect`."),
-        flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS",
-                  shortest="--ma"),
+        flag=Flag("mazes", "seeds of additional random mazes, such as 7,42", "SEEDS"),
     ),
     Setting(
         "maze_dialect", Kind.CHOICE, Section.GAME, "Maze generator",
@@ -342,7 +337,7 @@ _TABLE = (
         "The time allowed for loading and initialising an agent.",
         default=_LIMITS.startup, range=(0.01, 120),
         api=ApiKey("startup", "The time for loading and initialising."),
-        flag=Flag("startup_limit", "time to load and initialise", "SECONDS", shortest="--st"),
+        flag=Flag("startup_limit", "time to load and initialise", "SECONDS"),
     ),
     Setting(
         "move", Kind.SECONDS, Section.LIMITS, "Move limit (seconds)",
@@ -370,7 +365,7 @@ _TABLE = (
         "The time allowed for all of an agent's moves in a match.",
         default=_LIMITS.total, range=(0.01, 3600),
         api=ApiKey("total", "The time for all moves of a match."),
-        flag=Flag("total_limit", "time for all moves of a match", "SECONDS", shortest="--to"),
+        flag=Flag("total_limit", "time for all moves of a match", "SECONDS"),
     ),
     Setting(
         "results", Kind.CHOICE, Section.MAIN, "Results",

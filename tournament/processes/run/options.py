@@ -10,7 +10,6 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
-from pacman_engine.cli.abbreviations import add_option
 from pacman_engine.layout import layout_names
 from pacman_engine.rules import Rules, UnknownRules
 from tournament.classroom.course_files.keys import LIST_KEYS, PATH_KEYS, SITE_ONLY
@@ -123,13 +122,13 @@ def build_parser(program: str) -> argparse.ArgumentParser:
 
 
 def _add_file_options(parser: argparse.ArgumentParser) -> None:
-    add = partial(add_option, parser)
+    add = parser.add_argument
     add("submissions", nargs="*", type=_path, metavar="PATH",
         help="a download from a learning platform, or a folder or archive of teams")  # fmt: skip
     add("--out", type=_path, metavar="DIR", help="folder for the public report (default: results)")
     add("--private", type=_path, metavar="DIR",
         help="folder for code, logs and the database (default: OUT-private)")  # fmt: skip
-    add("--config", shortest="--c", type=_path, metavar="FILE",
+    add("--config", type=_path, metavar="FILE",
         help="TOML file with options and marks")  # fmt: skip
     add("--baselines", action="append", metavar="PATH|NAME",
         help="a folder of baselines, one team, or a built-in team; can be repeated")  # fmt: skip
@@ -147,7 +146,7 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
         "renames the teams of earlier runs (default for new teams: groups)")  # fmt: skip
     add("--gifs", action=argparse.BooleanOptionalAction,
         help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
-    add("--dry-run", shortest="--d", action="store_true",
+    add("--dry-run", action="store_true",
         help="list the submissions; play and write nothing")  # fmt: skip
     add("--check-only", action="store_true",
         help="check the submissions and estimate the full run, but play no pairings")  # fmt: skip
@@ -160,8 +159,7 @@ def _add_setting_options(group: argparse._ArgumentGroup, section: Section) -> No
         # The few settings of the form's other sections are listed with the format.
         own = setting.section if setting.section in _HEADED_SECTIONS else Section.FORMAT
         if setting.flag and own is section:
-            details = _argument(setting, setting.flag)
-            add_option(group, flag(setting.flag.option), shortest=setting.flag.shortest, **details)
+            group.add_argument(flag(setting.flag.option), **_argument(setting, setting.flag))
 
 
 def _argument(setting: Setting, option: Flag) -> dict[str, Any]:

@@ -6,7 +6,6 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
-from pacman_engine.cli.abbreviations import add_option
 from tournament.classroom.lti import keys, platforms
 from tournament.classroom.lti.errors import require_library
 from tournament.classroom.lti.models import Platform
@@ -32,7 +31,7 @@ class Command(BaseCommand):
             "--deployment-id", action="append", default=[], type=str.strip, help="can be repeated"
         )
         add.add_argument("--auth-url", type=str.strip, help="the authentication request URL")
-        add_option(add, "--token-url", shortest="--t", type=str.strip, help="the access token URL")
+        add.add_argument("--token-url", type=str.strip, help="the access token URL")
         add.add_argument(
             "--token-audience",
             default="",

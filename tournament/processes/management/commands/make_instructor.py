@@ -10,7 +10,6 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 
-from pacman_engine.cli.abbreviations import add_option
 from tournament.classroom.accounts import UnknownPerson, make_instructor
 from tournament.core.errors import Refusal
 from tournament.domain.courses.models import Course
@@ -22,10 +21,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("name", nargs="+", help="username or confirmed email address")
-        add_option(
-            parser,
+        parser.add_argument(
             "--course",
-            shortest="--c",
             metavar="SLUG",
             help="the course, as named in its URL (default: the oldest unarchived course)",
         )
