@@ -1,13 +1,11 @@
-"""Pytest plugin that removes two costs which CPython adds to a large test suite."""
+"""Pytest plugin that keeps garbage collection cheap in a large test suite."""
 
 from __future__ import annotations
 
 import gc
+from collections.abc import Generator
 
 import pytest
-from _pytest import runner
-
-from tournament.core.frame_stack import call_in_one_block
 
 gc.disable()
 
@@ -20,10 +18,13 @@ def pytest_runtestloop() -> None:
     gc.enable()
 
 
-def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
-    call_in_one_block(runner.pytest_runtest_protocol, item, nextitem)
+@pytest.hookimpl(wrapper=True, trylast=True)
+def pytest_runtest_protocol(
+    item: pytest.Item, nextitem: pytest.Item | None
+) -> Generator[None, object, object]:
+    result = yield
     if nextitem is None or nextitem.path != item.path:
         # What outlives a module's tests, such as templates and reports, also lives until the end.
         gc.collect()
         gc.freeze()
-    return True
+    return result

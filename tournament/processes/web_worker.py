@@ -17,7 +17,6 @@ from gunicorn.arbiter import Arbiter
 from gunicorn.workers.gthread import ThreadWorker
 
 from tournament.core import cpu_affinity
-from tournament.core.frame_stack import call_in_one_block
 from tournament.core.http.arrival_time import track_arrival
 from tournament.core.http.buffered_socket import BufferedSocket
 
@@ -84,7 +83,7 @@ class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
 
     def handle(self, conn: Any) -> Any:
         with track_arrival(conn.sock):
-            keep_alive = call_in_one_block(super().handle, conn)
+            keep_alive = super().handle(conn)
         if isinstance(conn.sock, BufferedSocket):
             conn.sock.send_what_fits()
         return keep_alive

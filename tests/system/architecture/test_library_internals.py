@@ -8,7 +8,6 @@ from __future__ import annotations
 import hashlib
 import inspect
 import multiprocessing
-import resource
 import signal
 from concurrent.futures import ProcessPoolExecutor
 
@@ -22,7 +21,6 @@ from pylti1p3.message_launch import MessageLaunch
 from pylti1p3.service_connector import ServiceConnector
 
 from tournament.core.background import broker
-from tournament.core.frame_stack import call_in_one_block
 from tournament.core.process_pools import kill_pool
 
 TESTED_SOURCE = {
@@ -73,16 +71,3 @@ def test_the_processes_of_an_executor_can_still_be_killed():
         kill_pool(pool)
         assert process.exitcode == -signal.SIGKILL
         kill_pool(pool)
-
-
-def page_faults_of_calls(depth):
-    if depth:
-        return page_faults_of_calls(depth - 1)
-    before = resource.getrusage(resource.RUSAGE_THREAD).ru_minflt
-    for _ in range(500):
-        (lambda: None)()
-    return resource.getrusage(resource.RUSAGE_THREAD).ru_minflt - before
-
-
-def test_calls_in_one_block_map_no_memory_at_any_depth():
-    assert max(call_in_one_block(page_faults_of_calls, depth) for depth in range(600)) < 100

@@ -76,7 +76,6 @@ from tests.system.released.passwords import remember_password_hashes
 from tests.system.released.private_reasons import as_text, for_outsiders, lost_reasons
 from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
-from tournament.core.frame_stack import call_in_one_block
 
 PASSWORD = "correct horse battery"
 
@@ -350,4 +349,4 @@ def files(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
 
 if __name__ == "__main__":
     gc.set_threshold(20_000)
-    sys.exit(call_in_one_block(main))
+    sys.exit(main())
