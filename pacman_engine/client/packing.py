@@ -9,7 +9,7 @@ from pacman_engine.client import token_format
 from pacman_engine.client.errors import ClientError
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.teams.upload.errors import quote_name
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 
 
 @dataclass(frozen=True)
@@ -35,8 +35,8 @@ class Package:
         files = self.archive.files
         largest = max(files, key=lambda name: len(files[name]))
         raise ClientError(
-            f"Your files are larger than the site's limit of {megabytes(max_bytes)}. Remove those "
-            f"that your agents do not need. The largest is {quote_name(largest)}.",
+            f"Your files are larger than the site's limit of {format_size(max_bytes)}. Remove "
+            f"those that your agents do not need. The largest is {quote_name(largest)}.",
             "too-large",
         )
 

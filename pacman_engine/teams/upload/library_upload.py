@@ -31,8 +31,9 @@ from pacman_engine.teams.upload.library_install import (
 )
 from pacman_engine.teams.upload.library_trial import compiles_in_sandbox
 from pacman_engine.teams.upload.safe_paths import check_clashes, check_name
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.source_encoding import normalise_source
-from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, members
+from pacman_engine.teams.upload.unzip import Limits, Member, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
 
 LIMITS = Limits(upload_bytes=20_000_000, unpacked_bytes=10_000_000, files=2000, depth=12)
@@ -79,7 +80,7 @@ def find_library_with_hash(path: Path, sha256: str) -> Library | None:
 def _in_file(data: bytes, filename: str) -> _Upload:
     if len(data) > LIMITS.upload_bytes:
         raise ArchiveError(
-            "size", f"The file is larger than the limit of {megabytes(LIMITS.upload_bytes)}."
+            "size", f"The file is larger than the limit of {format_size(LIMITS.upload_bytes)}."
         )
     name = re.split(r"[/\\]", filename)[-1]
     if data.startswith(b"PK"):
@@ -158,8 +159,8 @@ def _check_limits(found: Sequence[Member], factor: int = 1) -> None:
     if size > factor * LIMITS.unpacked_bytes or len(found) > factor * LIMITS.files:
         raise ArchiveError(
             "unpacked",
-            f"The library has {len(found):,} files with {megabytes(size)}. The limits are "
-            f"{LIMITS.files:,} files and {megabytes(LIMITS.unpacked_bytes)}. Leave out tests, "
+            f"The library has {len(found):,} files with {format_size(size)}. The limits are "
+            f"{LIMITS.files:,} files and {format_size(LIMITS.unpacked_bytes)}. Leave out tests, "
             "examples and documentation.",
         )
 

@@ -17,7 +17,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
 
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.classroom.submission_downloads.contents import DownloadError, TooManySubmissions
 from tournament.classroom.submission_downloads.limits import DownloadLimits
 from tournament.core.plurals import counted, listed
@@ -113,7 +113,7 @@ def _write_solutions(
         paths.setdefault(number, []).append(solution.path)
         if number not in names:
             if (size := size + len(text)) > MAX_CODE:
-                raise DownloadError(f"{title} has over {megabytes(MAX_CODE)} of code. {_SPLIT}")
+                raise DownloadError(f"{title} has over {format_size(MAX_CODE)} of code. {_SPLIT}")
             names[number] = solution.name
             _write(archive, f"{number}.json", text)
     return names, paths

@@ -6,8 +6,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.strip_literals import source_text
-from pacman_engine.teams.upload.unzip import Limits, megabytes
+from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads.code_files import read_code
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_downloads.discovery import Discovery
@@ -37,8 +38,8 @@ def read_starter_files(path: Path, exclude: Sequence[Path] = ()) -> StarterFiles
     code = read_code(teams.submission(root, root.members()), Usage(limits))
     if sum(map(len, code.sources.values())) > MAX_BYTES:
         raise DownloadError(
-            f"{root.name} has over {megabytes(MAX_BYTES)} of Python code. Give only the files that "
-            "students start from."
+            f"{root.name} has over {format_size(MAX_BYTES)} of Python code. Give only the files "
+            "that students start from."
         )
     found = fingerprints_of({name: source_text(data) for name, data in code.sources.items()})
     unread = listed([f"{one.path} ({one.reason.rstrip('.')})" for one in code.unread])

@@ -9,8 +9,9 @@ from dataclasses import dataclass, field, replace
 from pacman_engine.teams.upload.archive import read_upload
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.untar import is_tar, tar_members
-from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, members
+from pacman_engine.teams.upload.unzip import Limits, Member, members
 from pacman_engine.teams.upload.zip_encoding import decode_names
 from tournament.classroom.submission_downloads.agent_files import base_name, own_agents
 from tournament.classroom.submission_downloads.tree import (
@@ -61,8 +62,8 @@ def read_whole(file: Member, limits: Limits) -> bytes:
 def too_large_error(file: Member, limits: Limits) -> ArchiveError:
     return ArchiveError(
         "size",
-        f"{quote_name(file.path)} ({megabytes(file.size)}) does not fit in the limit of "
-        f"{megabytes(limits.upload_bytes)} per submission.",
+        f"{quote_name(file.path)} ({format_size(file.size)}) does not fit in the limit of "
+        f"{format_size(limits.upload_bytes)} per submission.",
     )
 
 

@@ -13,9 +13,10 @@ from typing import cast
 
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.file_selection import cleaned
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.untar import is_tar
-from pacman_engine.teams.upload.unzip import Limits, megabytes
+from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads.agent_files import is_main_name
 from tournament.classroom.submission_downloads.archives import TemporarySpaceError, open_archive
 from tournament.classroom.submission_downloads.attempts import MAX_ARCHIVES, MAX_NESTING
@@ -125,7 +126,7 @@ class _Reader:
     def _read_source(self, file: DownloadFile) -> None:
         sources = self.code.sources
         if self._bytes + file.size > self._max_bytes or len(sources) >= MAX_FILES:
-            limit = f"{MAX_FILES:,} Python files and {megabytes(self._max_bytes)} of code"
+            limit = f"{MAX_FILES:,} Python files and {format_size(self._max_bytes)} of code"
             self._skip(file, f"It exceeds this solution's limit of {limit}.")
             return
         self._bytes += file.size

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from django.conf import settings
 
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.files import store
 
 MIN_FREE_BYTES = 1_000_000_000
@@ -64,17 +65,9 @@ def low_space() -> list[str]:
     for volume in volumes():
         left = []
         if volume.free_bytes < MIN_FREE_BYTES:
-            left.append(f"{size_text(volume.free_bytes)} of {size_text(volume.total_bytes)}")
+            left.append(f"{format_size(volume.free_bytes)} of {format_size(volume.total_bytes)}")
         if volume.free_inodes is not None and volume.free_inodes < MIN_FREE_INODES:
             left.append(f"{volume.free_inodes:,} inodes")
         if left:
             messages.append(f"The volume of {volume.path} has only {' and '.join(left)} free.")
     return messages
-
-
-def size_text(size: int) -> str:
-    """Format a number of bytes in decimal units, such as `1.5 GB`."""
-    for unit, factor in (("TB", 10**12), ("GB", 10**9), ("MB", 10**6)):
-        if size >= factor:
-            return f"{size / factor:.1f} {unit}"
-    return f"{size / 1000:.0f} kB"

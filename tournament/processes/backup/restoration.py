@@ -21,8 +21,9 @@ from django.conf import settings
 from django.db import DatabaseError, connection
 from django.utils import timezone
 
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.background import wakeups
-from tournament.core.files import disk, store
+from tournament.core.files import store
 from tournament.processes.backup import archive, creation, database, files, guard, keys, manifest
 from tournament.processes.backup.archive import BackupError, Damaged, Member
 from tournament.processes.backup.database import State
@@ -152,8 +153,8 @@ def _check_space(needed: int) -> None:
     free = shutil.disk_usage(store.root()).free
     if needed > free:
         raise BackupError(
-            f"The backup's files need {disk.size_text(needed)}, but the disk of {store.root()} "
-            f"has only {disk.size_text(free)} free."
+            f"The backup's files need {format_size(needed)}, but the disk of {store.root()} "
+            f"has only {format_size(free)} free."
         )
 
 

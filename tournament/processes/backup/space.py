@@ -10,9 +10,9 @@ from pathlib import Path
 from django.conf import settings
 from django.db import connection
 
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.files import disk, runtime_images, store
 from tournament.core.files.backup_status import space_needed
-from tournament.core.files.disk import size_text
 from tournament.processes.backup import tables
 from tournament.processes.backup.archive import BackupError
 
@@ -48,9 +48,9 @@ def require(folder: Path, size: int) -> None:
     free = shutil.disk_usage(folder).free
     if free < space_needed(size):
         raise BackupError(
-            f"The backup needs about {size_text(size)}, and {size_text(disk.MIN_FREE_BYTES)} must "
-            f"stay free for the site, but the disk of {folder} has only {size_text(free)} free. "
-            f"{ADVICE}"
+            f"The backup needs about {format_size(size)}, and {format_size(disk.MIN_FREE_BYTES)} "
+            f"must stay free for the site, but the disk of {folder} has only {format_size(free)} "
+            f"free. {ADVICE}"
         )
 
 
@@ -59,5 +59,5 @@ def require_reserve(folder: Path) -> None:
     if shutil.disk_usage(folder).free < space_needed(0):
         raise BackupError(
             f"The backup was stopped, because the disk of {folder} had less than "
-            f"{size_text(disk.MIN_FREE_BYTES)} free. {ADVICE}"
+            f"{format_size(disk.MIN_FREE_BYTES)} free. {ADVICE}"
         )

@@ -11,9 +11,9 @@ from django.conf import settings
 from django.utils import timezone
 from django.utils.timesince import timesince
 
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.files import backup_status
 from tournament.core.files.backup_status import Outcome, Status
-from tournament.core.files.disk import size_text
 from tournament.core.plurals import listed
 from tournament.core.times import age
 from tournament.processes.backup import guard, nightly, rotation, space
@@ -80,7 +80,7 @@ def _space(folder: Path) -> Iterator[str]:
     if free < needed + size:
         yield (
             f"The disk of {folder} {'is' if free < needed else 'will soon be'} too small. It has "
-            f"{size_text(free)} free, and the next backup needs {size_text(needed)}, including "
+            f"{format_size(free)} free, and the next backup needs {format_size(needed)}, including "
             f"the site's reserve. {space.ADVICE}"
         )
 

@@ -15,7 +15,7 @@ from django.db.models import Count, Max, Q
 from pacman_engine.agents import good_team_names
 from pacman_engine.teams.upload.archive import ArchiveError, Limits, builtin_team, read_upload
 from pacman_engine.teams.upload.junk import ATTACHMENT_SUFFIXES, JUNK_FOLDERS
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.trials import ladder
 from tournament.domain.accounts.models import User
 from tournament.domain.accounts.names import clean_title
@@ -107,7 +107,7 @@ class BaselineForm(TeamForm):
         shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)
         limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
         if bool(shipped) == bool(file):
-            max_size = megabytes(limits.upload_bytes)
+            max_size = format_size(limits.upload_bytes)
             raise ValidationError(
                 f"Either choose a sample team or upload a file (up to {max_size})."
             )
@@ -167,7 +167,7 @@ class UploadForm(forms.Form):
         """The error message for an oversized file, used by both the server and the
         upload script.
         """
-        limit = megabytes(self.max_bytes)
+        limit = format_size(self.max_bytes)
         return f"The file is larger than {limit}. Remove any files that your agent does not need."
 
     @property

@@ -6,6 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from tournament.web.common.seconds import format_seconds
+
 _ICONS = {"passed": "check", "failed": "cross", "skipped": "dash"}
 _SUMMARY_VERBS = {"failed": "failed at", "running": "is at"}
 
@@ -27,7 +29,9 @@ class StepRow:
 
     @property
     def duration(self) -> str:
-        return _format_seconds(self.seconds) if self.state in ("passed", "failed") else ""
+        if self.seconds is None or self.state not in ("passed", "failed"):
+            return ""
+        return format_seconds(self.seconds)
 
 
 @dataclass(frozen=True)
@@ -55,9 +59,3 @@ class CheckSteps:
         if rows and rows[-1].state == "passed":
             parts.append(f"passed all {total} steps")
         return " ".join(["Check", *parts])
-
-
-def _format_seconds(seconds: float | None) -> str:
-    if seconds is None:
-        return ""
-    return f"{seconds:.1f} s" if seconds >= 0.1 else "under 0.1 s"

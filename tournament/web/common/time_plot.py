@@ -11,6 +11,7 @@ from typing import Any
 from pacman_engine.match.fuel import fuel_to_seconds
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.faults import Side
+from tournament.web.common.seconds import format_seconds
 
 WIDTH, HEIGHT = 1000, 190  # the width is stretched to fit the page; the height is in pixels
 SIDE_MARGIN, TOP, BOTTOM = 6, 8, 8
@@ -215,14 +216,6 @@ def _lines(limits: Mapping[str, float], scale: Scale) -> list[Line]:
 
 def _x(number: int, last: int) -> float:
     return SIDE_MARGIN + (WIDTH - 2 * SIDE_MARGIN) * number / max(1, last)
-
-
-def format_seconds(seconds: float) -> str:
-    """Format a duration with up to three digits and a unit: "0.12 ms", "34 ms", "1.5 s"."""
-    value, unit = (seconds, "s") if seconds >= 0.1 else (seconds * 1000, "ms")
-    digits = 0 if value >= 100 else 1 if value >= 10 else 2
-    text = f"{value:.{digits}f}"
-    return f"{text.rstrip('0').rstrip('.') if '.' in text else text} {unit}"
 
 
 def format_percent(share: float) -> str:

@@ -18,7 +18,7 @@ from pacman_engine.rules.text import title
 from pacman_engine.teams.library import Library
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.library_upload import LIMITS
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import Course
 from tournament.domain.games.labels import rules_label
@@ -56,7 +56,7 @@ _VALUE_LABELS = {
 
 def too_large_message() -> str:
     limit = min(LIMITS.upload_bytes, settings.UPLOAD_MAX_BYTES)
-    return f"The file is larger than the limit of {megabytes(limit)}."
+    return f"The file is larger than the limit of {format_size(limit)}."
 
 
 def read_library(file: UploadedFile[Any], game: CourseGame) -> tuple[Library, list[str]]:
@@ -112,7 +112,7 @@ class GameForm(forms.Form):
         library = self.fields["library"]
         library.label = "Replace the library" if self.game.library else "Upload a library"
         library.help_text = (
-            f"A zip, a wheel or a .py file, up to {megabytes(LIMITS.unpacked_bytes)} unpacked."
+            f"A zip, a wheel or a .py file, up to {format_size(LIMITS.unpacked_bytes)} unpacked."
         )
 
     def _preset_label(self, name: str) -> str:

@@ -11,7 +11,7 @@ from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import may
@@ -31,7 +31,7 @@ def index(request: HttpRequest) -> HttpResponse:
     context = {
         "all_texts": _table_of_contents(),
         "board": loader.load_page("rules").chapter("the-board"),
-        "largest": megabytes(settings.UPLOAD_MAX_BYTES),
+        "largest": format_size(settings.UPLOAD_MAX_BYTES),
         "per_hour": settings.UPLOADS_PER_HOUR,
     }
     return render(request, "guide/index.html", context)

@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.classroom.similarity import services
 from tournament.classroom.similarity.sample_teams import Upload
 from tournament.classroom.submission_downloads.contents import DownloadError
@@ -60,7 +60,7 @@ def mark_pair(request: HttpRequest, slug: str, first: int, second: Upload) -> Ht
 def add_files(request: HttpRequest, slug: str) -> HttpResponse:
     course, files = get_tournament(request, slug).course, request.FILES.getlist("file")
     if getattr(request, "upload_too_large", False):
-        limit = megabytes(settings.UPLOAD_MAX_BYTES)
+        limit = format_size(settings.UPLOAD_MAX_BYTES)
         messages.error(request, f"The upload is larger than {limit}. Give only the Python files.")
         files = []
     elif not files:

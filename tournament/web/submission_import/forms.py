@@ -8,7 +8,7 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 
-from pacman_engine.teams.upload.unzip import megabytes
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.classroom.submission_import import destinations
 from tournament.classroom.submission_import.closed_tournaments import (
     closed_tournaments,
@@ -36,8 +36,7 @@ class DownloadForm(forms.Form):
 
     @property
     def max_size(self) -> str:
-        size = settings.IMPORT_MAX_BYTES
-        return f"{size / 1e9:g} GB" if size >= 1e9 else megabytes(size)
+        return format_size(settings.IMPORT_MAX_BYTES)
 
     def clean_file(self) -> Any:
         if len(self.files.getlist("file")) > 1:

@@ -184,7 +184,7 @@ def test_a_file_over_the_size_limit_is_rejected(client: Any, settings: Any) -> N
     settings.UPLOAD_MAX_BYTES = 100_000
     response = client.post("/my-team/upload/", upload_form(b"#" * 100_001))
     assert response.status_code == 422
-    assert "larger than 0.1 MB" in response.content.decode()
+    assert "100 kB" in response.content.decode()
     assert client.post("/my-team/upload/", upload_form(SOURCE + b"#" * 90_000)).status_code == 302
 
 

@@ -7,12 +7,12 @@ import pytest
 from pacman_engine.match.fuel import fuel_document
 from pacman_engine.teams.limits import TimeLimits
 from tournament.web.common import time_plot as time_use
+from tournament.web.common.seconds import format_seconds
 from tournament.web.common.time_plot import (
     HEIGHT,
     WIDTH,
     TimeUse,
     format_percent,
-    format_seconds,
     time_plot,
 )
 

@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.template.defaultfilters import pluralize
 
-from tournament.core.files.disk import size_text
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.plurals import counted
 from tournament.processes.backup import creation, nightly
 from tournament.processes.backup.archive import CHUNK
@@ -82,7 +82,7 @@ def _to_standard_output() -> creation.Report:
 
 def _summary(name: str, report: creation.Report) -> str:
     return (
-        f"Saved and verified {name} ({size_text(report.size)}): {report.rows:,} database rows, "
+        f"Saved and verified {name} ({format_size(report.size)}): {report.rows:,} database rows, "
         f"{report.files:,} stored file{pluralize(report.files)} and "
         f"{counted(report.images, 'runtime image')}."
     )

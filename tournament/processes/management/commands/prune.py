@@ -10,10 +10,10 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
+from pacman_engine.teams.upload.sizes import format_size
 from tournament.core.database.status import pending_migrations
 from tournament.core.errors import Refusal
 from tournament.core.files import store
-from tournament.core.files.disk import size_text
 from tournament.core.plurals import counted
 from tournament.processes.migrate import NEWER_DATABASE_ERROR, unknown_migrations
 from tournament.processes.pruning.plan import File
@@ -111,15 +111,15 @@ class Command(BaseCommand):
     def _print_kinds(self, files: Sequence[File], with_names: bool) -> None:
         for kind in sorted({file.kind for file in files}):
             own = [file for file in files if file.kind == kind]
-            size = size_text(sum(file.size for file in own))
+            size = format_size(sum(file.size for file in own))
             self.stdout.write(f"  {kind:<26}{len(own):>9,}{size:>11}")
             for file in sorted(own) if with_names else ():
-                self.stdout.write(f"    {file.name}  {size_text(file.size)}")
+                self.stdout.write(f"    {file.name}  {format_size(file.size)}")
 
 
 def _total(files: Sequence[File]) -> str:
     count = f"{len(files):,} file{'' if len(files) == 1 else 's'}"
-    return f"{count} ({size_text(sum(file.size for file in files))})"
+    return f"{count} ({format_size(sum(file.size for file in files))})"
 
 
 def _log(report: Report) -> None:
