@@ -31,21 +31,12 @@ from .graded_defaults import follow_default_seeds, hide_results_by_default, lock
 from .grading_texts.announcements import announce_change
 from .models import RULES, Grading
 from .shown_prices import raised_prices
-from .terms import ROUNDED, document_of, with_rate, with_runs_kept
+from .terms import document_of, with_rate, with_runs_kept
 
 
 def version_of(grading: Grading) -> str:
     """Return a digest of the settings that the grading's form can change."""
-    return _version(grading, grading.digest_values)
-
-
-def _earlier_version_of(grading: Grading) -> str:
-    """Return `version_of` as releases before 0.18 computed it, for forms opened back then."""
-    return _version(grading, [value for value in grading.digest_values if value != ROUNDED])
-
-
-def _version(grading: Grading, values: list[object]) -> str:
-    return repr_digest([grading.name, grading.is_shown_to_students, *values])
+    return repr_digest([grading.name, grading.is_shown_to_students, *grading.digest_values])
 
 
 @transaction.atomic
@@ -53,7 +44,6 @@ def save(
     *,
     grading: Grading,
     seen: str = "",
-    regrade: bool = False,
     regrade_from: date | None = None,
     reprices: bool = False,
     **fields: object,
@@ -61,17 +51,15 @@ def save(
     """Create or update a grading, and notify teams of a change. Released grades do not change.
 
     Started runs of a series keep their old terms, unless they are on or after `regrade_from`.
-    Without that date, `regrade` gives all runs the new terms. A new maximum also applies to the
-    runs whose marking scheme has the same parts. Only `reprices` raises the price of late code.
+    A new maximum also applies to the runs whose marking scheme has the same parts. Only `reprices`
+    raises the price of late code.
 
     `seen` is the grading's `version_of` when its form was opened. Raises EditConflict if it is
     given and the grading has changed since. Returns the started tournaments that it has hidden.
     """
     lock(grading.course_id)
     stored = _unchanged(grading, seen, fields) if grading.pk else None
-    after = edited(
-        stored or grading, fields, regrade=regrade, regrade_from=regrade_from, reprices=reprices
-    )
+    after = edited(stored or grading, fields, regrade_from=regrade_from, reprices=reprices)
     fields["earlier_terms"] = after.earlier_terms
     if not stored and grading.weight is None:
         grading.weight = weights.default_weight(grading.course_id)
@@ -203,7 +191,7 @@ def _unchanged(grading: Grading, seen: str, fields: dict[str, object]) -> Gradin
     stored = Grading.objects.filter(pk=grading.pk).first()
     if stored is None:
         raise Refusal("Someone else has deleted this column.")
-    if seen and seen not in (version_of(stored), _earlier_version_of(stored)):
+    if seen and seen != version_of(stored):
         raise EditConflict(
             "Someone else changed these marks while you were editing them, so nothing was"
             " saved. Compare their version with yours. Saving again replaces their changes."

@@ -16,7 +16,6 @@ from tournament.domain.accounts.names import clean_title
 from tournament.domain.tournaments.graded_runs import graded_by
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
-from tournament.web.common import earlier_posts
 
 from .marks_form import RUN_FIELDS, MarksForm
 
@@ -130,8 +129,6 @@ class GradingForm(MarksForm):
             required=False,
             error_messages={"invalid_choice": "This run is no longer graded. Choose another."},
         )
-        if self.is_bound:
-            self.data = earlier_posts.regrading(self.data, str(days[0]))
 
     def uses_runs(self) -> bool:
         return not isinstance(self.source, Tournament)
@@ -141,7 +138,6 @@ class GradingForm(MarksForm):
 
     def clean(self) -> None:
         data = self.cleaned_data
-        data |= earlier_posts.grading_settings(self.data, self.initial)
         source = self.source = self.sources.get(data.get("source", ""))
         if isinstance(source, Series):
             held = source.nights.exclude(night=None).values_list("night", flat=True)

@@ -17,7 +17,6 @@ from tournament.classroom.marks.scheme import MAX_BEST_RUNS
 from tournament.classroom.marks.text import plain
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.formats import System
-from tournament.web.common import earlier_posts
 from tournament.web.common.number_fields import IntegerField
 
 from .late_rate_form import RATE_FIELDS, LateRateFields, is_edited_with_window
@@ -127,8 +126,7 @@ class MarksForm(PartsForm, LateRateFields):
 
     @property
     def has_rate_fields(self) -> bool:
-        is_here = self.offers_penalty and not is_edited_with_window(self.grading)
-        return is_here or earlier_posts.has_late_penalty(self)
+        return self.offers_penalty and not is_edited_with_window(self.grading)
 
     @property
     def doubts(self) -> list[str]:

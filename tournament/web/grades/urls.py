@@ -31,7 +31,6 @@ urlpatterns = [
         )
         for form in ("csv", "xlsx")
     ),
-    path("instructor/grades/", gradebook_views.index, name="list"),
     path("instructor/grades/new/", grading_views.new, name="new"),
     path("tournaments/<slug:slug>/grades/", grading_views.create, name="create"),
     path("series/<int:pk>/grades/", grading_views.create_for_series, name="create_for_series"),

@@ -137,7 +137,7 @@ def test_no_page_fits_a_rating(grading, client_of, ada, monkeypatch, is_outdated
     cache.clear()
     monkeypatch.setattr(Fit, "__init__", lambda *_: pytest.fail("a page fitted a rating"))
     pages = [own + page for page in ("", "edit/", f"students/{person.pk}/")]
-    pages += ["/", "/instructor/", "/instructor/grades/", "/instructor/gradebook/"]
+    pages += ["/", "/instructor/", "/instructor/gradebook/"]
     for page in pages:
         assert staff.get(page, follow=True).status_code == 200, page
     Grading.objects.update(published_at=None)

@@ -357,7 +357,7 @@ def test_a_student_sees_a_shown_scheme_that_has_no_tournament(bob, client_of):
 
 
 def test_a_course_without_schemes_has_an_empty_gradebook(staff):
-    for url in (BOOK, "/instructor/grades/", WEIGHTS):
+    for url in (BOOK, WEIGHTS):
         assert f"{BOOK}columns/new/" in staff.get(url, follow=True).text
 
 

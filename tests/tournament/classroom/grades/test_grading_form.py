@@ -119,19 +119,6 @@ def test_the_second_of_two_editors_sees_the_first_version_before_replacing_it(st
     assert Grading.objects.get().most == 30
 
 
-def test_a_post_of_the_released_fields_keeps_the_newer_settings(staff):
-    (baseline,) = make_baselines(1)
-    newer = {"thresholds": [[baseline.pk, "70"]], "late_penalty": 5, "weight": 40}
-    newer |= {"late_penalty_cap": 20}
-    newer |= {"is_shown_to_students": True, "tournament": make_tournament()}
-    grading = Grading.objects.create(name="Final", **newer)
-    released = {"name": "Cup", "for_baselines": 0, "for_place": 30, "for_points": 0}
-    staff.post(edit_url(grading), released | {"for_playing": 0, "confidence": 90})
-    grading.refresh_from_db()
-    assert (grading.name, grading.most) == ("Cup", 100)
-    assert {name: getattr(grading, name) for name in newer} == newer
-
-
 def test_published_grades_keep_their_tournament(staff):
     cup, other = make_tournament(), make_tournament("Other cup")
     grading = Grading.objects.create(

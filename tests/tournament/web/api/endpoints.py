@@ -318,7 +318,7 @@ COURSE_ENDPOINTS = [
     # Grades
     read(f"{COURSE}/my-grades", SIGNED_IN, "/my-team/grades/"),
     read(f"{COURSE}/gradebook", STAFF, "/instructor/gradebook/"),
-    read(f"{COURSE}/gradings", STAFF, "/instructor/grades/"),
+    read(f"{COURSE}/gradings", STAFF, "/instructor/gradebook/"),
     read(f"{GRADING}/overrides", STAFF, f"{GRADING}/"),
     write("put", OF_STUDENT, STAFF, STUDENT_GRADE, body=_OVERRIDE),
     write("delete", OF_STUDENT, STAFF, STUDENT_GRADE, prepare=_override_student),

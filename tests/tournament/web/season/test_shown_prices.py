@@ -1,5 +1,6 @@
 """Tests that late code costs what its team was shown, and that edits of grades have a preview."""
 
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -63,7 +64,7 @@ def test_regrading_lowers_a_price_but_raises_it_only_on_request(league_with):
 def test_a_price_is_higher_if_any_day_costs_more(league_with, rate, cap, expected):
     league = league_with(late_penalty_cap=15)
     rules = {"late_penalty": Decimal(rate), "late_penalty_cap": cap and Decimal(cap)}
-    grading_services.save(grading=league.grading, regrade=True, **rules)
+    grading_services.save(grading=league.grading, regrade_from=date.min, **rules)
     assert best(league.grading) == expected
     assert Grading.objects.get().terms_of(league.run.pk).late == ((10, 15) if cap != 8 else (50, 8))
 

@@ -1,6 +1,5 @@
 """A league whose terms change during the term, used through its pages."""
 
-import hashlib
 import re
 from decimal import Decimal
 from importlib import import_module
@@ -18,7 +17,6 @@ from tournament.classroom.grades import calculated, grading_services, selectors,
 from tournament.classroom.grades.comparison.regrade import FINAL_GRADES_KEPT
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.terms import document_of
-from tournament.core.errors import EditConflict
 from tournament.domain.agents.models import Team
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Job
@@ -77,7 +75,7 @@ def test_a_new_baseline_takes_nothing_from_runs_that_could_not_play_it(league):
     assert marks(league, OWLS, 1) == ["100"]
     page = league.staff.get(f"{league.base}release/")
     assert (page.context["obstacle"], baseline.name in page.text) == ("", False)
-    asked = edit(league, regrade="on")
+    asked = edit(league, regrade_from=DAYS[0])
     assert baseline.name in asked.context["regrade"].effect.warnings[0]
 
 
@@ -96,7 +94,7 @@ def test_an_edit_that_is_undone_leaves_no_trace(league):
 
 
 def test_regrading_shows_its_effect_first_and_then_has_that_effect(league, eve, client_of):
-    asked = edit(league, regrade="on", **FEWER_POINTS)
+    asked = edit(league, regrade_from=DAYS[0], **FEWER_POINTS)
     (row,) = asked.context["regrade"].rows
     assert (row.team, row.students, row.before, row.after) == (BIRDS, ["eve"], 20, 40)
     assert marks(league, BIRDS, 1) == ["20"]
@@ -152,7 +150,7 @@ def test_the_late_penalty_applies_from_the_chosen_day_too(three_runs):
 
 def test_a_chosen_run_wins_over_the_box_of_an_earlier_release(three_runs):
     league, changes = three_runs, {"part_0_marks": 50, "part_2_marks": 30}
-    edit(league, edit(league, regrade="on", regrade_from=DAYS[2], **changes), regrade="on")
+    edit(league, edit(league, regrade_from=DAYS[2], **changes))
     assert marks(league, BIRDS, 3) == ["20", "40", "30"]
 
 
@@ -330,17 +328,6 @@ def test_the_upgrade_keeps_exact_thresholds_for_runs_that_have_started(league, c
     Job.objects.filter(outcome="second").update(first_wins=1, second_wins=2)
     assert marks(league, OWLS) == ["0", "8"]
     calculated.refresh(column)
-    edit(league, edit(league, regrade="on"))
+    edit(league, edit(league, regrade_from=DAYS[0]))
     assert marks(league, OWLS) == ["8", "8"]
     assert Grading.objects.first().digest_values != of_earlier_release
-
-
-def test_an_editor_that_was_open_during_the_upgrade_has_no_conflict(league, course):
-    parts = [{"measure": "matches", "against": "teams", "win": 1, "draw": 0, "steps": [[66.67, 8]]}]
-    Grading.objects.update(parts=parts)
-    column = Grading.objects.get()
-    values = [column.name, column.is_shown_to_students, *column.digest_values[:-1]]  # as in 0.16.0
-    seen = hashlib.sha256(repr(values).encode()).hexdigest()
-    grading_services.save(grading=column, seen=seen, name="Renamed")
-    with pytest.raises(EditConflict):
-        grading_services.save(grading=column, seen=seen, name="Again")

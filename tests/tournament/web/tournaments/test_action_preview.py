@@ -1,5 +1,6 @@
 """An action that changes results first shows what that does to the teams' marks."""
 
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -87,7 +88,7 @@ def test_a_confirmation_is_asked_again_if_the_effect_has_changed(league, last):
     "fields", [{"parts": None, "for_playing": Decimal(10)}, {"first_day": DAYS[1]}]
 )
 def test_no_confirmation_is_needed_if_no_other_team_is_affected(league, last, fields):
-    grading_services.save(grading=league.grading, regrade=True, **fields)
+    grading_services.save(grading=league.grading, regrade_from=date.min, **fields)
     assert league.staff.post(url_of(last), {"state": "disqualified"}).status_code == 302
     assert league.staff.post(url_of(last, "in")).status_code == 302
 

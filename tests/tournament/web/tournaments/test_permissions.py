@@ -112,7 +112,6 @@ WALK = [
     Endpoint("/matches/{other}/contest/", allow(M, I), "post"),
     Endpoint("/matches/{match}/contest/live/", allow(S, M, I)),
     Endpoint("/matches/{match}/ruling/", allow(I), "post"),
-    Endpoint("/instructor/grades/", allow(T, I)),
     Endpoint("/instructor/grades/new/", allow(I)),
     *(Endpoint("/series/{series}/grades/", allow(I), method) for method in ("get", "post")),
     *(

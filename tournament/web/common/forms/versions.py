@@ -164,7 +164,7 @@ WATCHED = {
     **dict.fromkeys(("agents:rename", "agents:merge", "agents:ranking"), _TEAM),
     **dict.fromkeys(("course:role", "course:move", "course:remove"), _PERSON),
     "grades:override": Watch(
-        ("grades:override", "grades:gradebook", "grades:list"), "a column's maximum", _maxima
+        ("grades:override", "grades:gradebook"), "a column's maximum", _maxima
     ),
     "grades:team_override": Watch(
         ("grades:team_override",), "the maximum or the team's students", _team_grade
