@@ -1,4 +1,4 @@
-"""Re-exports `read_drawing` from `pacman_engine.teams.debug_draw`, for backward compatibility."""
+"""The guide's name for `read_drawing`, with which programs read an agent's debug drawings."""
 
 from pacman_engine.teams.debug_draw import read_drawing
 

@@ -20,7 +20,6 @@ from pymw_bridge.interpreter.recipe import Recipe
 
 __all__ = [
     "Phase",
-    "Standing",
     "build",
     "find",
     "forget",
@@ -29,9 +28,6 @@ __all__ = [
     "standing",
     "want",
 ]
-
-Standing = BuildStatus
-"""Alias of `BuildStatus`, kept for backward compatibility."""
 
 BUILD_NICENESS = 5
 """Amount added to the niceness of the process that builds the numpy runtime image.
