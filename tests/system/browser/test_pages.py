@@ -357,19 +357,3 @@ def test_signing_out_ends_the_session(open_page: OpenPage):
     page.get_by_role("button", name="Sign out").click()
     visit(page, "/leaderboard/")
     expect(page.get_by_role("link", name="Sign in").first).to_be_visible()
-
-
-@pytest.mark.parametrize(
-    ("old", "heading"),
-    [
-        ("/guide/agents/#limits", "#limits"),
-        ("/guide/agents/#spellings", "#naming-styles"),
-        ("/guide/term/#grades", "#set-the-marks"),
-    ],
-)
-def test_an_old_link_to_the_guide_redirects_to_the_moved_section(
-    open_page: OpenPage, old: str, heading: str
-):
-    page = open_page()
-    page.goto(old, wait_until="commit")
-    expect(page.locator(heading)).to_be_in_viewport()

@@ -6,7 +6,7 @@ from functools import cache
 
 from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import render
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
@@ -18,7 +18,6 @@ from tournament.web.common.access import may
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.guide import loader
 from tournament.web.guide.contents import Reader
-from tournament.web.guide.redirects import MOVED_PAGES, moved_sections
 from tournament.web.guide.search import ranking
 from tournament.web.play.game_description import GameDescription
 
@@ -45,9 +44,7 @@ def _table_of_contents() -> SafeString:
 
 @require_safe
 def page(request: HttpRequest, name: str) -> HttpResponse:
-    """Render one page of `docs/`, or redirect from a page's former name."""
-    if name in MOVED_PAGES:
-        return redirect("guide:text", MOVED_PAGES[name], permanent=True)
+    """Render one page of `docs/`."""
     try:
         found = loader.load_page(name)
     except KeyError:
@@ -56,7 +53,6 @@ def page(request: HttpRequest, name: str) -> HttpResponse:
         "text": found,
         "name": name,
         "shelves": loader.pages_by_reader(),
-        "moved": moved_sections(name),
         "differences": _differences(request) if name == "rules" else "",
     }
     return render(request, "guide/page.html", context)
