@@ -66,16 +66,13 @@ def _advice(sha256: str) -> str:
 def _checked(sha256: str, given: str) -> Library:
     if not sha256:
         raise UsageError("The match was played without a course library. Remove --library.")
-    from pacman_engine.teams.upload.library_upload import find_library_with_hash
-
     library = given_library(given)
     if library.sha256 == sha256:
         return library
-    if found := find_library_with_hash(Path(given), sha256):
-        return found
     raise UsageError(
         f"{given} is not the library with which the match was played. It has the SHA-256 "
-        f"{library.sha256}, but the replay records {sha256}."
+        f"{library.sha256}, but the replay records {sha256}. Use the zip that the site or `run` "
+        "stored."
     )
 
 

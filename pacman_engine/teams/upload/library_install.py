@@ -57,15 +57,9 @@ def without_wrapper(found: Sequence[Member]) -> Sequence[Member]:
     return _inside(folder, found)
 
 
-def arrangements(found: Sequence[Member]) -> list[list[Member]]:
-    """Return three ways to arrange a library's files on the import path, in order of preference.
-
-    The first makes modules in `src/` importable with and without `src.`. The second (from release
-    0.23) resembles a pip install. The third (from release 0.16) moves nothing. The last two are
-    used only if the first is rejected, or to find an earlier match's library by its hash.
-    """
-    as_given = [one for one in found if not _METADATA.fullmatch(one.path)]
-    return [_installed(_with_both_paths(found)), _installed(_as_project(found)), as_given]
+def arrange(found: Sequence[Member]) -> list[Member]:
+    """Return the files on the import path. Those in `src/` are there with and without `src/`."""
+    return _installed(_with_both_paths(found))
 
 
 def left_out(found: Sequence[Member], kept: Sequence[Member]) -> list[str]:
@@ -119,16 +113,6 @@ def _with_both_paths(found: Sequence[Member]) -> list[Member]:
     first, second = (copies, kept) if is_declared else (kept, copies)
     taken = set(map(_name, first))
     return [*first, *(one for one in second if _name(one) not in taken)]
-
-
-def _as_project(found: Sequence[Member]) -> Sequence[Member]:
-    """Return roughly what pip would install: the contents of `src/`, and no tests or examples."""
-    is_project = any(one.path in _DECLARATIONS for one in found)
-    wanted = [one for one in found if not _NOT_INSTALLED.fullmatch(one.path)]
-    if _has_source_folder(found):
-        rest = [] if is_project else [one for one in wanted if not one.path.startswith("src/")]
-        return [*_inside("src/", wanted), *rest]
-    return wanted if is_project else found
 
 
 def _has_source_folder(found: Sequence[Member]) -> bool:

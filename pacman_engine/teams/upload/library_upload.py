@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
@@ -23,7 +22,7 @@ from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import listed
 from pacman_engine.teams.upload.junk import is_program
 from pacman_engine.teams.upload.library_install import (
-    arrangements,
+    arrange,
     is_metadata_folder,
     left_out,
     without_junk,
@@ -49,10 +48,10 @@ _MAX_NAMED = 10
 
 
 class _Upload(NamedTuple):
-    """A library's uploaded `files`, and the `choices` of how to arrange them, best first."""
+    """A library's uploaded `files`, and the same files as they are `arranged` for teams."""
 
     files: Sequence[Member]
-    choices: list[list[Member]]
+    arranged: Sequence[Member]
 
 
 def read_library_upload(data: bytes, filename: str, notes: list[str] | None = None) -> Library:
@@ -60,21 +59,12 @@ def read_library_upload(data: bytes, filename: str, notes: list[str] | None = No
 
     Messages about code that teams will not be able to import are added to `notes`.
     """
-    return _first_valid(_in_file(data, filename), [] if notes is None else notes)
+    return _install(_in_file(data, filename), [] if notes is None else notes)
 
 
 def find_library(path: Path, notes: list[str] | None = None) -> Library:
     """Return the library in a folder or a file. A folder with `__init__.py` is one package."""
-    return _first_valid(_at_path(path), [] if notes is None else notes)
-
-
-def find_library_with_hash(path: Path, sha256: str) -> Library | None:
-    """Load the library at `path` in the file arrangement that has this hash, or return None."""
-    for files in _at_path(path).choices:
-        with suppress(ArchiveError):
-            if (library := _build(files, [])).sha256 == sha256:
-                return library
-    return None
+    return _install(_at_path(path), [] if notes is None else notes)
 
 
 def _in_file(data: bytes, filename: str) -> _Upload:
@@ -88,12 +78,12 @@ def _in_file(data: bytes, filename: str) -> _Upload:
         _check_limits(found, factor=_BEFORE_INSTALLING)
         if not looks_canonical(data):  # A library that was downloaded from a site keeps its hash.
             inner = without_wrapper(found)
-            return _Upload(inner, arrangements(inner))
+            return _Upload(inner, arrange(inner))
     elif name.endswith(".py"):
         found = [Member(name, len(data), lambda: data)]
     else:
         raise ArchiveError("kind", "A library must be a zip file, a wheel or a single .py file.")
-    return _Upload(found, [found])
+    return _Upload(found, found)
 
 
 def _at_path(path: Path) -> _Upload:
@@ -102,7 +92,7 @@ def _at_path(path: Path) -> _Upload:
         _check_limits(found, factor=_BEFORE_INSTALLING)
         if (path / "__init__.py").is_file():
             found = [replace(one, path=f"{path.resolve().name}/{one.path}") for one in found]
-        return _Upload(found, arrangements(found))
+        return _Upload(found, arrange(found))
     try:
         with path.open("rb") as file:
             return _in_file(file.read(LIMITS.upload_bytes + 1), path.name)
@@ -111,24 +101,13 @@ def _at_path(path: Path) -> _Upload:
         raise ArchiveError("unknown_library", message) from error
 
 
-def _first_valid(upload: _Upload, notes: list[str]) -> Library:
-    errors: list[ArchiveError] = []
-    for at, files in enumerate(upload.choices):
-        if files in upload.choices[:at]:
-            continue
-        try:
-            library = _build(files, notes)
-        except ArchiveError as error:
-            errors.append(error)
-            continue
-        if lost := left_out(upload.files, files):
-            more = f" and {len(lost) - _MAX_NAMED} more" * (len(lost) > _MAX_NAMED)
-            names = ", ".join(quote_name(one) for one in lost[:_MAX_NAMED]) + more
-            notes.append(f"Left out of the library, so teams cannot import from there: {names}.")
-        if errors:
-            notes.append(f"The library could not be used whole. {errors[0].sentence}")
-        return library
-    raise errors[:2][-1]  # The first arrangement has copies, and files that need not be valid.
+def _install(upload: _Upload, notes: list[str]) -> Library:
+    library = _build(upload.arranged, notes)
+    if lost := left_out(upload.files, upload.arranged):
+        more = f" and {len(lost) - _MAX_NAMED} more" * (len(lost) > _MAX_NAMED)
+        names = ", ".join(quote_name(one) for one in lost[:_MAX_NAMED]) + more
+        notes.append(f"Left out of the library, so teams cannot import from there: {names}.")
+    return library
 
 
 def _build(found: Sequence[Member], notes: list[str]) -> Library:
@@ -157,11 +136,13 @@ def _build(found: Sequence[Member], notes: list[str]) -> Library:
 def _check_limits(found: Sequence[Member], factor: int = 1) -> None:
     size = sum(one.size for one in found)
     if size > factor * LIMITS.unpacked_bytes or len(found) > factor * LIMITS.files:
+        has_copies = factor == 1 and any(one.path.startswith("src/") for one in found)
+        copies = " Files in src/ count twice, so move them to the top level." * has_copies
         raise ArchiveError(
             "unpacked",
             f"The library has {len(found):,} files with {format_size(size)}. The limits are "
             f"{LIMITS.files:,} files and {format_size(LIMITS.unpacked_bytes)}. Leave out tests, "
-            "examples and documentation.",
+            f"examples and documentation.{copies}",
         )
 
 

@@ -24,7 +24,6 @@ from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive
 from pacman_engine.teams.upload.library_upload import (
     LIMITS,
     find_library,
-    find_library_with_hash,
     read_library_upload,
 )
 from tests import course_teams
@@ -192,31 +191,21 @@ def test_a_zipped_folder_is_installed_as_pip_would(files, paths):
         ({"pyproject.toml": "[tool.ruff]", "src/a.py": "", "examples/b.py": ""}, []),
         ({"pyproject.toml": "[project]", "a.py": "", "tests/t.py": ""}, ["tests/"]),
         ({"pyproject.toml": "[project]", "b.py": "", "src/b.py": "x = 1"}, ["b.py"]),
-        ({"setup.cfg": "", "a.py": "", "examples/b.py": "print 1"}, ["examples/", "compile"]),
-        ({"setup.cfg": "", "src/a.py": "", **MANY}, ["src/", "2,000 files"]),
     ],
-    ids=range(5),
+    ids=range(3),
 )
 def test_whatever_teams_cannot_import_is_named(files, named):
     read_library_upload(zipped(files), "library.zip", notes := [])
     assert all(text in note for text, note in zip(named, notes, strict=True))
 
 
-def test_teams_import_a_project_by_the_paths_of_both_releases():
+def test_teams_import_a_project_with_and_without_src():
     files = {"pyproject.toml": "[project]", "src/tools.py": OWN, "examples/demo.py": OWN}
     team = team_with(
         "import tools, src.tools as a, examples.demo as b; print(tools.NAME, a.NAME, b.NAME)"
     )
     library = read_library_upload(zipped(files), "library.zip")
     assert printed(log_of(team, "wasm", library)) == ["team"] * 3
-
-
-def test_the_library_of_an_earlier_releases_match_is_found_by_its_hash(tmp_path):
-    files = {"pyproject.toml": b"[project]", "src/a.py": OWN, "tests/t.py": b""}
-    (path := tmp_path / "lib.zip").write_bytes(zipped({**files, "a.egg-info/PKG-INFO": b""}))
-    for earlier in (Library(files), Library({"a.py": OWN}), find_library(path)):
-        assert find_library_with_hash(path, earlier.sha256) == earlier
-    assert find_library_with_hash(path, LIBRARY.sha256) is None
 
 
 def test_a_folder_and_its_zip_give_the_same_library(tmp_path):
@@ -246,6 +235,8 @@ def test_syntax_that_only_the_sandboxes_python_knows_is_accepted():
     ("files", "message"),
     [
         ({"old.py": "x = 1\nprint 'hello'"}, "'old.py', line 2, does not compile"),
+        ({"setup.cfg": "", "a.py": "", "examples/b.py": "print 1"}, "examples/b.py"),
+        ({"setup.cfg": "", "src/a.py": "", **MANY}, "src/"),
         ({"util.py": "", "a.py": ""}, "agent API. Remove or rename util.py"),
         ({"contest/capture.py": "", "a.py": ""}, "agent API"),
         ({"game/__init__.py": ""}, "agent API"),
