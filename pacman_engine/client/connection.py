@@ -15,8 +15,7 @@ from pacman_engine.client.site_urls import is_same_site, is_secure, parse_url
 from pacman_engine.client.transport import OnProgress, Response
 
 API_ROOT = "/api/v1"
-USER_AGENT = f"pacman-engine/{ENGINE_VERSION} games/1"
-"""The second word tells a site that this client plays a course's rule options and library."""
+USER_AGENT = f"pacman-engine/{ENGINE_VERSION}"
 _CREATE_PAGE = "/accounts/tokens/?scopes=submit"
 MAX_JSON_BYTES = 20_000_000
 MAX_DOWNLOAD_BYTES = 500_000_000

@@ -148,7 +148,7 @@ def _key(text: str) -> str:
 def _parse(document: Any) -> CourseSettings:
     """Validate a saved document. Unknown keys are ignored, because a later site may add some."""
     given = document["settings"]
-    # A site gives earlier releases another rules version if they cannot play the course's game.
+    # A file in the old format has another rules version if it cannot describe the course's game.
     is_usable = document["format"] == _OLD_FORMAT and given["rules_version"] == RULES_VERSION
     if document["format"] != FORMAT and not is_usable:
         raise ValueError("unknown format")

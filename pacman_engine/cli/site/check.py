@@ -129,7 +129,7 @@ def _deadline_lines(submission: Mapping[str, Any], course: Mapping[str, Any]) ->
         for one in submission["missed_deadlines"]
     )
     coming = submission["next_tournament"]
-    penalties = submission.get("late_penalties", [])  # older sites do not send them
+    penalties = submission["late_penalties"]
     lines = [("Late: " if one["days"] else "") + one["message"] for one in penalties]
     if not missed:
         is_in_time = coming and all(

@@ -33,7 +33,7 @@ def choose(submitter: Submitter, options: argparse.Namespace) -> None:
         for one in submission.get("late_penalties", [])
         if options.tournament in (None, one["tournament"]["slug"], one["tournament"]["name"])
     ]
-    offers = [one for one in named if one.get("needs_choice")]  # older sites need no choice
+    offers = [one for one in named if one["needs_choice"]]
     if len(offers) > 1:
         slugs = " or ".join(one["tournament"]["slug"] for one in offers)
         warn(f"Several late windows are open, so none was used. Add --tournament {slugs}.")

@@ -33,7 +33,7 @@ def run(options: argparse.Namespace) -> Outcome:
         account = connection.get("/me")
         own = connection.get(session.path("my-team")) if course["team"] else None
         deadlines = connection.items(session.path("deadlines"))
-        error = own and own.get("error")  # older sites send neither an error nor a level
+        error = own and own["error"]
         settings = session.refresh_settings()
         rows = [
             ("Site", connection.site_url),
@@ -104,7 +104,6 @@ def _deadline_rows(deadlines: Sequence[Document], course: Document) -> list[tupl
 
 def _describe_deadline(one: Document, course: Document) -> str:
     extension = one["extension"] or {}
-    # Older sites do not send this key.
     when = _late_window(one, course) if extension.get("is_late_window") else _own_time(one, course)
     text = f"{one['name']}, {when}" + (f": {one['status']}" if one["status"] else "")
     return f"{text}. {extension['penalty']}" if extension.get("penalty") else text

@@ -46,9 +46,8 @@ def time_left(text: str) -> str:
 
 def expiry_warning(account: Mapping[str, Any], site_url: str) -> str:
     """Return a warning in the last quarter of the token's life, but at most 14 days ahead."""
-    expires_at, period = account["token"]["expires_at"], EXPIRY_WARNING
-    if created_at := account["token"].get("created_at"):  # older sites do not send it
-        period = min(period, (parse_time(expires_at) - parse_time(created_at)) / 4)
+    expires_at, created_at = account["token"]["expires_at"], account["token"]["created_at"]
+    period = min(EXPIRY_WARNING, (parse_time(expires_at) - parse_time(created_at)) / 4)
     if parse_time(expires_at) - datetime.now(UTC) > period:
         return ""
     return (

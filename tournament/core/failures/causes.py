@@ -6,8 +6,6 @@ code, never by its message, which a team could write.
 
 from __future__ import annotations
 
-import errno
-import re
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -62,7 +60,6 @@ _BY_CODE = {
     "EAGAIN": Cause(Kind.RESOURCES, "No more processes can be started."),
     "ENOMEM": Cause(Kind.RESOURCES, "The machine is out of memory."),
 }
-_ERRNO_PATTERN = re.compile(r"\[Errno (\d+)\]")
 
 DATABASE_UNREACHABLE = "The database server cannot be reached."
 _DATABASE_STATES: dict[str, tuple[int | str, ...]] = {  # MySQL's numbers and SQLite's names
@@ -96,7 +93,7 @@ def _cause(error: BaseException) -> Cause | None:
     if isinstance(error, SiteError):
         return error.cause
     if isinstance(error, TaskError):
-        code = _task_error_code(error)
+        code = error.code or ""
         is_sandbox = code == BackendUnavailable.task_error_code
         return Cause(Kind.SANDBOX, error.message) if is_sandbox else _BY_CODE.get(code)
     if isinstance(error, (BackendUnavailable, RuntimeMissing)):
@@ -109,7 +106,7 @@ def _cause(error: BaseException) -> Cause | None:
 
 
 def is_missing_file(error: BaseException) -> bool:
-    code = _task_error_code(error) if isinstance(error, TaskError) else error_code(error)
+    code = error.code if isinstance(error, TaskError) else error_code(error)
     return code == "ENOENT"
 
 
@@ -124,15 +121,3 @@ def database_outage(error: BaseException | None) -> str:
                 return sentence
         error = error.__cause__ or error.__context__
     return ""
-
-
-def _task_error_code(error: TaskError) -> str:
-    """Return a task's error code. Releases up to 0.9.0 send none, so their message is parsed."""
-    from pacman_engine.teams.interface import BackendUnavailable
-
-    if error.code is not None:
-        return error.code
-    if error.exc_type == "BackendUnavailable":
-        return BackendUnavailable.task_error_code
-    number = _ERRNO_PATTERN.search(error.message)
-    return errno.errorcode.get(int(number[1]), "") if number else ""

@@ -14,7 +14,6 @@ from django.db import transaction
 from pacman_engine.check.layout_selection import layouts_to_try
 from pacman_engine.layout import Layout
 from pacman_engine.match.fault_text import describe_fault
-from pacman_engine.match.game import DEFAULT_GAME
 from pacman_engine.numpy_image import Phase, standing
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from pacman_engine.teams.diagnosis.hint_codes import parse_hint
@@ -114,15 +113,10 @@ def _is_check_outdated(agent: Agent, game: CourseGame, layouts: list[Layout]) ->
         return False
     report = agent.check_row.report
     lacked_numpy = "numpy" in report["lacks"] and settings.NUMPY
-    # Release 0.11.0 and earlier stored the game as `match`, and only if it was not the default.
-    played = report.get(checks.GAME) or report.get("match") or DEFAULT_GAME.document()
-    is_same = (report["backend"], played) == (settings.SANDBOX, game.document())
+    is_same = (report["backend"], report.get(checks.GAME)) == (settings.SANDBOX, game.document())
     if agent.state == AgentState.REJECTED and settings.SANDBOX == "native":
         is_same &= report.get(checks.PACKAGES_FOLDER) == native_packages.folder_digest()
-    if checks.LAYOUTS in report:
-        is_same &= report[checks.LAYOUTS] == checks.layouts_digest(layouts)
-    elif agent.state == AgentState.READY:  # The check is from release 0.20.0 or earlier.
-        is_same &= report.get("board") in {one.name for one in layouts_to_try(layouts)}
+    is_same &= report.get(checks.LAYOUTS) == checks.layouts_digest(layouts)
     return bool(lacked_numpy or not is_same)
 
 

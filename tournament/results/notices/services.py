@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
@@ -20,7 +19,6 @@ from . import mail
 from .models import Notice, NoticeMail
 
 BATCH_SIZE = 200
-_OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken out\.")
 
 
 @dataclass(frozen=True)
@@ -86,20 +84,10 @@ def notify_users(
         transaction.on_commit(lambda: work_queue.wake_next(mail.KIND))
 
 
-def _reports_a_change(stored: str, new: str) -> bool:
-    """Return True if a notification's new text differs in substance from its stored text.
-
-    If `stored` has an earlier release's wording of a team's rank, only the numbers are compared.
-    """
-    if _OLD_RANK_WORDING.match(stored):
-        return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))
-    return stored != new
-
-
 def _update_notice(notice: Notice, notification: Notification) -> None:
     row = Notice.objects.filter(pk=notice.pk)
     columns = notification.columns()
-    if _reports_a_change(notice.sentence, columns["sentence"]):
+    if notice.sentence != columns["sentence"]:
         row.update(**columns, is_read=False, told_at=timezone.now())
     elif notice.path != notification.path:
         row.update(path=notification.path)

@@ -10,8 +10,6 @@ import pytest
 from django.db import OperationalError, connection, transaction
 from django.utils import timezone
 
-from pymw_bridge.boinc.tasks.outcome import outcome_of_document
-from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import TaskError
 from tests.tournament.core.background.conftest import Chores
 from tests.tournament.core.background.fake_work import Chore
@@ -71,19 +69,9 @@ def test_setting_the_clock_back_extends_no_back_off_or_lease(fake_queue: Chores,
     assert work_queue.sweep() == 2
 
 
-def test_a_worker_of_an_earlier_release_is_understood_without_a_code():
-    def reported(kind, message):
-        failure = {"type": kind, "message": message, "traceback": ""}
-        outcome = outcome_of_document(ResultDocument(ok=False, error=failure))
-        return TaskError(outcome.message, exc_type=outcome.exc_type, code=outcome.code)
-
-    text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
-    assert cause_of(reported("HostFault", text)).sentence == "Too many files are open."
-    assert cause_of(reported("BackendUnavailable", "")).kind == Kind.SANDBOX
-
-
-def test_the_wording_of_an_error_with_a_code_decides_nothing():
-    error = TaskError(f"a team printed {DISK_FULL}", exc_type="BackendUnavailable", code="")
+@pytest.mark.parametrize("code", ["", None])
+def test_the_wording_of_a_tasks_error_decides_nothing(code):
+    error = TaskError(f"a team printed {DISK_FULL}", exc_type="BackendUnavailable", code=code)
     assert cause_of(error) is None
 
 

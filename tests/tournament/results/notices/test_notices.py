@@ -20,8 +20,7 @@ from tests.tournament.simulated_term import (
 )
 from tournament.classroom.privacy.deletion import delete_person
 from tournament.core.background import work, work_queue
-from tournament.domain.accounts.models import User
-from tournament.domain.agents.models import Membership, Team
+from tournament.domain.agents.models import Membership
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline import controls, job_controls
@@ -108,14 +107,11 @@ def test_a_repeated_error_is_notified_once_per_error_and_version(rivals, bob):
 
 
 @pytest.mark.parametrize(("rank", "stays_read"), [("2nd", True), ("1st", False)])
-def test_a_notification_in_the_old_wording_becomes_unread_only_if_the_result_changed(
-    rivals: list[Team], bob: User, rank: str, stays_read: bool
-) -> None:
+def test_a_notification_becomes_unread_only_if_the_result_changed(rivals, bob, rank, stays_read):
     tournament = started_tournament(rivals)
     play_to_completion(crashes=rivals[:1])
     stored = bob.notices.filter(key__startswith="place-")
-    old = f"{rank} of 2. 3 matches were lost by one error, late.py line 35."
-    stored.update(sentence=old, is_read=True)
+    stored.update(sentence=stored.get().sentence.replace("2nd", rank), is_read=True)
     with controls.locked_tournament(tournament):
         pass
     assert stored.get().is_read == stays_read

@@ -11,7 +11,6 @@ from pacman_engine.client.course_settings import save_course_settings
 from pacman_engine.client.errors import NetworkError
 from pacman_engine.client.libraries import forget_libraries
 from pacman_engine.client.login import config_folder, remove_login
-from pacman_engine.rules import RULES_VERSION
 from pacman_engine.teams.library import Library
 from tests.pacman_engine.cli.cli_runner import run
 from tests.tournament.web.api.clients import API, api_client
@@ -117,21 +116,10 @@ def test_unknown_rules_are_never_replaced_by_others(login, change, capsys):
         assert "pip install" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(
-    ("rules", "library", "is_refused"),
-    [("classic", None, False), ("full-sight", None, True), ("modern", LIBRARY, True)],
-)
-def test_an_old_client_is_refused_only_for_a_game_that_it_cannot_play(
-    bob, rules, library, is_refused
-):
-    change_game(FIRST, None, rules=rules, length=12, limits={}, layouts=[])
-    change_game(FIRST, None, library=library)
-    client, url = api_client(bob), f"{API}/courses/{Course.objects.get().slug}/play-settings"
-    old = client.get(url, headers={"User-Agent": "pacman-engine/1"}).json()
-    assert (old["rules_version"] != RULES_VERSION) is ("CANNOT" in old["course_name"]) is is_refused
-    assert (old["rules"] not in ("classic", "modern")) is is_refused
-    assert client.get(url).json()["rules_version"] == RULES_VERSION
-    assert client.get(url.replace("play-settings", f"libraries/{NEWER.sha256}")).status_code == 404
+def test_a_library_that_the_course_never_had_is_not_found(bob):
+    change_game(FIRST, None, library=LIBRARY)
+    url = f"{API}/courses/{Course.objects.get().slug}/libraries/{NEWER.sha256}"
+    assert api_client(bob).get(url).status_code == 404
 
 
 def test_random_mazes_come_from_the_course_s_generator(login, capsys):
@@ -142,9 +130,11 @@ def test_random_mazes_come_from_the_course_s_generator(login, capsys):
     assert "RANDOM53-py2" in capsys.readouterr().err
 
 
-def test_a_match_from_before_libraries_kept_metadata_verifies_with_its_wheel(login):
+def test_a_match_verifies_with_the_stored_zip_but_not_with_another_library(login):
     played()
     Path("lib/plans-1.dist-info").mkdir(parents=True)
     Path("lib/plans-1.dist-info/METADATA").write_text("Name: plans\n")
     Path("lib/plans.py").write_bytes(LIBRARY.files["plans.py"])
-    assert run(*VERIFY, "--library", "lib") == 0
+    assert run(*VERIFY, "--library", "lib") == 2
+    Path("stored.zip").write_bytes(LIBRARY.to_zip())
+    assert run(*VERIFY, "--library", "stored.zip") == 0

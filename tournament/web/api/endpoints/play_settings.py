@@ -24,8 +24,6 @@ from tournament.web.pages.student_package import WHEEL
 
 router = Router(tags=["Courses"])
 
-_OLD_CLIENT = re.compile(r"pacman-engine/\S+")
-"""The user agent of release 0.11.0 and earlier, which know neither rule options nor libraries."""
 _ZIP = {"application/zip": {"schema": {"type": "string", "format": "binary"}}}
 
 
@@ -110,7 +108,7 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         CourseLayout(name=one.name, text=one.text) for one in played if one.name not in names
     ]
     library_url = absolute_url(f"{request.path.rpartition('/')[0]}/libraries/{game.library}")
-    settings = PlaySettings(
+    return PlaySettings(
         rules=game.rules,
         length=game.length,
         limits=game.document()["limits"],
@@ -126,25 +124,6 @@ def get_play_settings(request: HttpRequest, course: str) -> PlaySettings:
         rules_version=RULES_VERSION,
         wasmtime=WASMTIME_VERSION,
         package_url=absolute_url(reverse("kit", args=[WHEEL])),
-    )
-    is_old_client = _OLD_CLIENT.fullmatch(request.headers.get("User-Agent", ""))
-    if is_old_client and (game.rule_set.changes or game.library):
-        _refuse_old_client(settings)
-    return settings
-
-
-def _refuse_old_client(settings: PlaySettings) -> None:
-    """Change the settings so that an old client saves them, but then refuses to play with them.
-
-    After an error response, it would silently keep playing with the settings that it saved before.
-    An old client compares `rules_version` only in the sandbox. Elsewhere, `play` refuses unknown
-    `rules`, and `check` at least prints the course's name.
-    """
-    settings.rules = "this course's own game"
-    settings.rules_version += " with this course's own game"
-    settings.course_name += (
-        ", whose game this version of pacman-engine CANNOT play. Install the package from the"
-        " site's Get started page"
     )
 
 

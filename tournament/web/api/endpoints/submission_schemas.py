@@ -147,14 +147,14 @@ def summarise_all(agents: Sequence[Agent]) -> list[SubmissionSummary]:
 
 
 def _late_penalty(penalty: late_penalties.LatePenalty, agent: Agent) -> LatePenalty:
-    """Convert a penalty to its schema. Advice goes in `message`, as old clients print only it."""
+    """Convert a penalty to its schema. Advice goes in `message`, which the terminal prints."""
     url, advice = absolute_url(agent.get_absolute_url()), ""
     if penalty.needs_choice:
-        advice = f" To choose it, open {url} or run an up-to-date `pacman-engine submit --late`."
+        advice = f" To choose it, open {url} or run `pacman-engine submit --late`."
     elif penalty.has_choice:
         advice = (
-            f" To keep v{penalty.kept_version} instead, open {url} or submit the same code with an"
-            " up-to-date `pacman-engine submit --keep`."
+            f" To keep v{penalty.kept_version} instead, open {url} or submit the same code with"
+            " `pacman-engine submit --keep`."
         )
     return LatePenalty(
         tournament=TournamentReference.from_orm(penalty.tournament),
