@@ -12,12 +12,13 @@ import itertools
 import time
 
 from benchmarks.load.simulated_client import trusted_key
+from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Result, Workunit
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
 from tournament.domain.accounts.models import User
 from tournament.volunteers import account_keys, keyring, models
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME
+from tournament.volunteers.project import APP_NAME, APPS, FRIENDLY_NAME, native_app
 
 __all__ = ["add_hosts", "add_workunits", "publish_dummy_app"]
 
@@ -33,7 +34,7 @@ def publish_dummy_app() -> None:
     """Store a signing key that the simulated clients trust, and a dummy app version."""
     keyring.save_keyring(keyring.Keyring(trusted_key()))
     program = AppFile("worker_" + "0" * 32, "1" * 64, "2" * 32, 60_000_000, SIGNATURE, True)
-    version = AppVersion(0, APP_NAME, FRIENDLY_NAME, 100, LINUX, "7.20.0", (program,))
+    version = AppVersion(0, native_app(), FRIENDLY_NAME, 100, LINUX, "7.20.0", (program,))
     DjangoStore().add_app_version(version)
 
 
@@ -87,7 +88,7 @@ def _workunit(number: int) -> Workunit:
         id=0,
         name=f"{APP_NAME}_{number:016x}",
         key=f"load.1.{number}#0",
-        app_name=APP_NAME,
+        app_name=APPS[ENGINE_VERSION],
         created=now,
         transition_time=now + DAY,
         label=f"load.1.{number}",

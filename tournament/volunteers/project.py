@@ -26,8 +26,6 @@ PREFIX = "/boinc/"
 APP_NAME, FRIENDLY_NAME = "pacman", "Pacman matches"
 APPS = {version: APP_NAME if version == "1" else f"{APP_NAME}_{version}" for version in VERSIONS}
 """The BOINC app name for each engine version, so that hosts get only jobs that they can play."""
-LEGACY_APPS = (APPS["1"], APPS["2"])
-"""The BOINC apps of older releases, whose single-file volunteer app includes the engine."""
 _WITHOUT_PROGRAM = frozenset({"1"})
 """Engine versions whose runtime images can run the teams' code but cannot play a job on
 their own.
@@ -65,14 +63,9 @@ def native_app(wasmtime: str = WASMTIME) -> str:
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """Map the BOINC app to which each engine version's jobs go to the apps that may compute them.
-
-    The preferred app is listed first.
-    """
-    native = native_app()
+    """Map the BOINC app to which each engine version's jobs go to the app that computes them."""
     return {
-        app: (app,) if version in _WITHOUT_PROGRAM else (native, app)
-        for version, app in APPS.items()
+        app: () if version in _WITHOUT_PROGRAM else (native_app(),) for version, app in APPS.items()
     }
 
 

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 
 from django.test import Client
 
+from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol import SchedulerReply
 from pymw_bridge.boinc.protocol.request import HostInfo
 from pymw_bridge.boinc.protocol.upload import UploadReply
@@ -31,7 +32,7 @@ from tests.pymw_bridge.boinc.protocol.upload_client import read_upload_reply
 from tournament.core.files import store
 from tournament.volunteers.account_keys import device_key, project_secret
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.project import APP_NAME
+from tournament.volunteers.project import APP_NAME, APPS, native_app
 from tournament.volunteers.services.devices import create_device
 from tournament.volunteers.services.people import volunteer_of
 
@@ -39,12 +40,12 @@ SCHEDULER = "/boinc/scheduler"
 NUMBERS = count(1)
 
 
-def publish_app(number: int = 100) -> AppVersion:
+def publish_app(number: int = 100, app: str = "") -> AppVersion:
     """Publish an app version with a dummy program that can be downloaded but not run."""
     content = f"program {number}".encode()
     sha256 = store.put(content)
     file = AppFile(f"{APP_NAME}_{sha256[:32]}", sha256, md5(content), len(content), "12ab\n.", True)
-    version = AppVersion(0, APP_NAME, "Pacman", number, LINUX, "7.20.0", (file,))
+    version = AppVersion(0, app or native_app(), "Pacman", number, LINUX, "7.20.0", (file,))
     return DjangoStore().add_app_version(version)
 
 
@@ -64,7 +65,7 @@ def _workunit(number: int, **fields: object) -> Workunit:
         id=0,
         name=f"{APP_NAME}_{number:016x}",
         key=f"key {number}",
-        app_name=APP_NAME,
+        app_name=APPS[ENGINE_VERSION],
         created=now,
         transition_time=now + 1e6,
         reach=Reach.VOLUNTEERS,

@@ -20,6 +20,7 @@ from tournament.volunteers.models import (
     Volunteer,
     Workunit,
 )
+from tournament.volunteers.project import native_app
 from tournament.volunteers.states import (
     AssimilateState,
     ClientState,
@@ -162,7 +163,7 @@ def make_failed_result(workunit, host, outcome=Outcome.CLIENT_ERROR, *, ago=1800
 def make_app_version(platform="x86_64-pc-linux-gnu", number=100):
     """Create a BOINC app version (a published build of the volunteer app) for `platform`."""
     return AppVersion.objects.create(
-        app_name="pacman",
+        app_name=native_app(),
         friendly_name="Pacman",
         number=number,
         platform=platform,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import stat
+from dataclasses import replace
 from hashlib import sha256
 from io import StringIO
 from pathlib import Path
@@ -15,6 +16,8 @@ from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.rows import InputFile
 from pymw_bridge.boinc.signing import SigningKey, verify, verify_file, verify_successor
+from pymw_bridge.boinc.worker_build_folder import WorkerFolder
+from pymw_bridge.interpreter.constants import WASMTIME
 from tests.pymw_bridge.boinc.fake_client import LINUX
 from tests.pymw_bridge.boinc.fake_worker_folder import write_worker
 from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
@@ -32,9 +35,10 @@ CURRENT_APP = project.APPS[ENGINE_VERSION]
 
 @pytest.fixture(autouse=True)
 def _elsewhere(tmp_path, monkeypatch):
-    """Change to a temporary working directory that contains a dummy program named `worker`."""
+    """Change to a temporary working directory with a file `worker` and an app in `native`."""
     monkeypatch.chdir(tmp_path)
     Path("worker").write_bytes(b"a program")
+    write_native_worker(LINUX)
 
 
 def release(*words):
@@ -57,14 +61,8 @@ def key():
 
 
 def published():
-    """Return the published BOINC app version.
-
-    Also assert that the same files were published under every legacy app name.
-    """
-    versions = {version.app_name: version for version in DjangoStore().app_versions([LINUX])}
-    assert set(versions) == set(project.LEGACY_APPS)
-    assert len({(version.number, version.files) for version in versions.values()}) == 1
-    return versions[project.APP_NAME]
+    (version,) = DjangoStore().app_versions([LINUX])
+    return version
 
 
 def test_a_private_key_is_for_its_owner_only_and_never_overwritten():
@@ -93,24 +91,12 @@ def test_a_signature_replaces_only_a_signature(key):
     assert "not a signature" in release_error("sign", "worker", "--key", "key", "--to", "key")
 
 
-def test_a_program_that_was_signed_elsewhere_is_published(key, bob):
-    release("sign", "worker", "--key", "key", "--to", "worker.sig")
-    Path("key").unlink()
-    assert "1.00" in release("publish", "worker", "--signature", "worker.sig")
-    (file,) = published().files
-    public = DjangoStore().public_file(file.name)
-    assert project.locate(public).read_bytes() == b"a program"
-    submit_workunits()
-    assert BoincClient.of(bob).ask().results
-
-
-def test_a_program_of_an_older_release_gets_no_jobs_that_it_cannot_play(bob):
-    publish_app()  # like release 0.1.0, which supported one engine version
-    submit_workunits(app_name=CURRENT_APP)
-    client = BoincClient.of(bob)
-    assert not client.ask().results
-    (old,) = submit_workunits()
-    assert [result.wu_name for result in client.ask().results] == [old.name]
+@pytest.mark.parametrize("app", project.APPS.values())
+def test_a_stored_program_of_an_older_release_gets_no_jobs(bob, app):
+    publish_app(app=app)
+    submit_workunits(app_name=app)
+    assert not BoincClient.of(bob).ask().results
+    assert project.playable_apps() == set()
 
 
 def write_native_worker(*platforms, **options):
@@ -152,7 +138,8 @@ def test_a_native_worker_is_signed_and_published_for_all_systems_at_once(key, bo
 def test_clients_are_offered_a_compressed_worker_and_image(key, bob):
     content = b"a long program " * 10_000
     Path("worker").write_bytes(content)
-    release("publish", "worker", "--key", "key")
+    replace(WorkerFolder.at(Path("worker")), wasmtime=WASMTIME).write()
+    release("publish", ".", "--key", "key")
     name = sha256(content).hexdigest()
     image = InputFile("image_1", "image", name, "0" * 32, len(content), sticky=True)
     project.stage(image, content)
@@ -179,28 +166,17 @@ def test_an_unsigned_or_wrongly_signed_native_worker_is_rejected_entirely(key):
 
 
 def test_every_publication_gets_its_own_version_number(key):
-    release("publish", "worker", "--key", "key")
+    release("publish", "native", "--key", "key")
     write_native_worker(LINUX, WINDOWS)
     assert release("publish", "native", "--key", "key").count("1.01") == 2
-    assert "1.02" in release("publish", "worker", "--key", "key")
+    write_native_worker(LINUX)
+    assert "1.02" in release("publish", "native", "--key", "key")
     assert "exists" in release_error("publish", "native", "--key", "key", "--number", "1.01")
     release("deprecate", "1.01")
     assert DjangoStore().app_versions([WINDOWS]) == []
 
 
-def test_the_native_worker_has_priority_over_a_legacy_program(key, bob):
-    release("publish", "worker", "--key", "key")
-    write_native_worker(LINUX)
-    release("publish", "native", "--key", "key")
-    submit_workunits(app_name=project.APPS["2"])
-    old = submit_workunits(app_name=project.APPS["1"])  # needs the legacy program
-    reply = BoincClient.of(bob).ask()
-    apps = {unit.name: unit.app_name for unit in reply.workunits}
-    assert sorted(apps.values()) == [project.APP_NAME, project.native_app()]
-    assert apps[old[0].name] == project.APP_NAME
-
-
-def test_jobs_in_an_old_image_need_the_legacy_program(key, bob):
+def test_jobs_of_the_first_engine_version_go_to_no_client(key, bob):
     write_native_worker(LINUX, WINDOWS)
     release("publish", "native", "--key", "key")
     submit_workunits(app_name=project.APPS["1"])
@@ -219,8 +195,6 @@ def test_a_native_worker_plays_nothing_that_needs_another_wasmtime(key, bob):
     [
         ("sign", "native", "--key", "key", "--to", "worker.sig"),
         ("sign", "worker", "--key", "key"),
-        ("publish", "worker"),
-        ("publish", "native", "--key", "key", "--platform", "windows_x86_64"),
         ("publish", ".", "--key", "key"),
     ],
 )
@@ -231,39 +205,21 @@ def test_conflicting_options_are_rejected_with_advice(key, words):
     assert not AppVersion.objects.exists()
 
 
-def test_a_legacy_program_gets_the_jobs_that_it_supports(key, bob):
-    release("publish", "worker", "--key", "key")
-    submit_workunits(app_name=CURRENT_APP)
-    units = [submit_workunits(app_name=app)[0].name for app in project.LEGACY_APPS]
-    assert {result.wu_name for result in BoincClient.of(bob).ask().results} == set(units)
-
-
-def test_a_program_needs_a_signature_by_the_key_in_use(key):
-    other = SigningKey.generate()
-    Path("wrong.sig").write_text(other.sign_file(Path("worker")))
-    assert "not signed with the key" in release_error(
-        "publish", "worker", "--signature", "wrong.sig"
-    )
-    Path("other").write_bytes(other.dump())
-    assert "not signed with the key" in release_error("publish", "worker", "--key", "other")
-    assert not AppVersion.objects.exists()
-
-
 def test_publishing_requires_a_public_key():
     release("keygen", "key")
-    assert "boinc_release use" in release_error("publish", "worker", "--key", "key")
+    assert "boinc_release use" in release_error("publish", "native", "--key", "key")
 
 
 def test_versions_count_up_on_each_platform(key):
-    release("publish", "worker", "--key", "key")
-    Path("worker").write_bytes(b"a better program")
-    assert "1.01" in release("publish", "worker", "--key", "key")
-    assert "1.00" in release("publish", "worker", "--key", "key", "--platform", "windows_x86_64")
-    assert "exists" in release_error("publish", "worker", "--key", "key", "--number", "1.01")
+    release("publish", "native", "--key", "key")
+    assert "1.01" in release("publish", "native", "--key", "key")
+    write_worker(Path("windows"), WINDOWS)
+    assert "1.00" in release("publish", "windows", "--key", "key")
+    assert "exists" in release_error("publish", "native", "--key", "key", "--number", "1.01")
 
 
 def test_a_deprecated_version_is_sent_to_nobody(key):
-    release("publish", "worker", "--key", "key")
+    release("publish", "native", "--key", "key")
     release("deprecate", "1.00")
     assert DjangoStore().app_versions([LINUX]) == []
     assert "deprecated" in release("list")
@@ -271,7 +227,7 @@ def test_a_deprecated_version_is_sent_to_nobody(key):
 
 
 def test_a_new_key_must_be_signed_by_the_previous_key(key):
-    release("publish", "worker", "--key", "key")
+    release("publish", "native", "--key", "key")
     former = keyring().public_key
     release("keygen", "new")
     assert "introduce" in release_error("use", "new.pub")
@@ -280,7 +236,7 @@ def test_a_new_key_must_be_signed_by_the_previous_key(key):
     keys = keyring()
     assert verify_successor(former, keys.public_key, keys.introductions[former])
     assert DjangoStore().app_versions([LINUX]) == []
-    release("publish", "worker", "--key", "new")
+    release("publish", "native", "--key", "new")
     assert published().number == 101
 
 
@@ -304,7 +260,7 @@ def test_a_key_change_signed_by_an_unrelated_key_is_rejected(key):
 
 
 def test_using_the_same_key_again_deprecates_nothing(key):
-    release("publish", "worker", "--key", "key")
+    release("publish", "native", "--key", "key")
     release("use", "key.pub")
     assert published()
 
@@ -313,10 +269,10 @@ def test_using_the_same_key_again_deprecates_nothing(key):
     "words",
     [
         ("use", "worker"),
-        ("publish", "worker", "--key", "worker"),
+        ("publish", "native", "--key", "worker"),
         ("publish", "missing", "--key", "key"),
-        ("publish", "worker", "--key", "key", "--platform", "../etc"),
-        ("publish", "worker", "--key", "key", "--number", "one"),
+        ("publish", "worker", "--key", "key"),
+        ("publish", "native", "--key", "key", "--number", "one"),
         ("sign", "worker", "--key", "key", "--to", "no/such/folder"),
     ],
 )
@@ -346,13 +302,12 @@ def test_doctor_reports_that_no_program_is_published(settings, key):
     assert check_program() == []
     settings.PYMW_INTERFACE = "fallback"
     assert [message.id for message in check_program()] == ["tournament.W009"]
-    publish_app(99)
-    release("publish", "worker", "--key", "key")
+    publish_app(99, app=project.APP_NAME)
     assert "older release" in check_program()[0].msg
     write_native_worker(WINDOWS)
     release("publish", "native", "--key", "key", "--number", "1.00")
     assert check_program() == []
-    assert project.playable_apps() == set(project.APPS.values())
+    assert project.playable_apps() == set(project.APPS.values()) - {project.APPS["1"]}
     release("deprecate", "1.00")
     assert [message.id for message in check_program()] == ["tournament.W009"]
 

@@ -18,8 +18,7 @@ from tournament.domain.courses.models import FIRST, Course, Enrolment
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.processes.periodic_tasks import PeriodicTasks
 from tournament.volunteers.code_access import barred_students, tournaments_of
-from tournament.volunteers.models import AppVersion, Host, Result, Volunteer
-from tournament.volunteers.project import APPS
+from tournament.volunteers.models import Host, Result, Volunteer
 from tournament.volunteers.services.people import admit, revoke_admission, volunteer_of
 from tournament.volunteers.states import ServerState
 from tournament.web.stalls.host_shortage import host_shortage_stall
@@ -168,7 +167,6 @@ def test_students_get_no_pairing_that_reveals_hidden_results(staff, client_of, s
 
 
 def test_the_notice_about_missing_hosts_offers_the_choice(staff):
-    AppVersion.objects.update(app_name=APPS[max(APPS)])
     for name in ("cai", "dan"):
         make_host(volunteer_of(user=person(name, FIRST)).user)
     draft = make_tournament(computed_by="volunteers")
@@ -179,7 +177,6 @@ def test_the_notice_about_missing_hosts_offers_the_choice(staff):
 
 
 def test_a_lone_outsider_leads_to_approving_others_rather_than_to_sharing_code(teacher):
-    AppVersion.objects.update(app_name=APPS[max(APPS)])
     make_host(volunteer_of(user=person("cai", FIRST)).user)
     draft, vera = make_tournament(computed_by="volunteers"), person("vera")
     assert host_shortage_stall(draft).url.endswith("#students")

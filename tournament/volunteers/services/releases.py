@@ -19,7 +19,7 @@ from tournament.core.files import store
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keyring import Keyring, keyring, save_keyring
 from tournament.volunteers.models import TAB, AppVersion
-from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME, LEGACY_APPS, native_app
+from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME, native_app
 
 
 class CannotRelease(Exception):
@@ -32,21 +32,15 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
     All platforms get the version `number`, which defaults to the next version number for those
     platforms.
 
-    Older releases of this software built the app as a single file with the game engine inside. Such
-    an app is published only for the engine versions of those releases (`LEGACY_APPS`).
-
     Raise CannotRelease if a file is not signed with the current key, or if the version already
     exists.
     """
     latest = AppVersion.objects.filter(platform__in=worker.files).values_list("number", flat=True)
     number = number or next_number(latest)
-    versions = [
-        version
-        for app in ([native_app(worker.wasmtime)] if worker.wasmtime else LEGACY_APPS)
-        for version in versions_of(
-            worker, app_name=app, friendly_name=FRIENDLY_NAME, number=number, kind=APP_NAME
-        )
-    ]
+    app = native_app(worker.wasmtime)
+    versions = versions_of(
+        worker, app_name=app, friendly_name=FRIENDLY_NAME, number=number, kind=APP_NAME
+    )
     _check_signatures(worker, versions)
     for platform_files in worker.files.values():
         for app_file in platform_files:

@@ -20,7 +20,7 @@ from tests.tournament.volunteers.boinc_factories import (
 )
 from tournament.domain.tournaments.models import HIDDEN
 from tournament.pipeline.dispatch import claims
-from tournament.volunteers.models import AppVersion, Host
+from tournament.volunteers.models import Host
 from tournament.volunteers.project import APPS
 from tournament.volunteers.states import Reach, ValidateState
 from tournament.web.volunteers.queries.availability import shortage_of
@@ -38,7 +38,6 @@ def hosts(settings, clock, bob, eve):
     """
     settings.PYMW_INTERFACE = "boinc"
     make_app_version()
-    AppVersion.objects.update(app_name=APP)
     return [make_host(make_volunteer(user).user) for user in (bob, eve)]
 
 

@@ -14,7 +14,6 @@ from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.rows import format_version
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
 from pymw_bridge.boinc.worker_build_folder import (
-    DEFAULT_PLATFORM,
     MANIFEST_NAME,
     UnusableFolder,
     WorkerFolder,
@@ -26,7 +25,7 @@ from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.services import releases
 from tournament.volunteers.services.releases import CannotRelease
 
-APP_HELP = "the folder built by `make worker`, or a single-file app from an older release"
+APP_HELP = "the folder built by `make worker`"
 NEXT_STEP = "Next, on the site's server, run: manage.py"
 KEY_WARNING = (
     "Back it up. Anyone who can read it, including an attacker who takes over this site, can run "
@@ -60,23 +59,13 @@ class Command(BaseCommand):
             help="switch keys without an introduction; all volunteers must then attach again",
         )
         publish = commands.add_parser("publish", help="publish a signed volunteer app")
-        publish.add_argument("worker", type=_worker, metavar="WORKER", help=APP_HELP)
-        publish.add_argument(
-            "--platform", help=f"BOINC platform of a single-file app (default: {DEFAULT_PLATFORM})"
-        )
+        publish.add_argument("worker", type=_folder, metavar="FOLDER", help=APP_HELP)
         publish.add_argument(
             "--number",
             type=_number,
             help="version number, such as 102 or 1.02 (default: the next one)",
         )
-        signed = publish.add_mutually_exclusive_group()
-        signed.add_argument(
-            "--signature",
-            type=_text,
-            metavar="FILE",
-            help="signature of a single-file app, from `sign`",
-        )
-        signed.add_argument(
+        publish.add_argument(
             "--key", type=_key, help="sign now with this private key file (for test sites)"
         )
         commands.add_parser("list", help="list the published versions")
@@ -135,7 +124,7 @@ class Command(BaseCommand):
                 "To sign a single file, use --to FILE to say where to save the signature."
             )
         _save_signature(to, key.sign_file(worker))
-        self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name} --signature {to.name}")
+        self.stdout.write(f"Saved the signature as {to}.")
 
     def _introduce(self, *, public: str, key: SigningKey, to: Path, **options: Any) -> None:
         _save_signature(to, key.sign_successor(public))
@@ -151,20 +140,11 @@ class Command(BaseCommand):
             )
 
     def _publish(
-        self,
-        *,
-        worker: Path,
-        platform: str | None,
-        number: int | None,
-        signature: str | None,
-        key: SigningKey | None,
-        **options: Any,
+        self, *, worker: Path, number: int | None, key: SigningKey | None, **options: Any
     ) -> None:
-        found = WorkerFolder.at(worker, platform)
-        if worker.is_dir():
-            _reject_option(signature, "--signature", "a folder already contains its signatures")
-        if key or signature:
-            found = found.signed(key.sign_file if key else lambda _: signature or "")
+        found = WorkerFolder.read(worker)
+        if key:
+            found = found.signed(key.sign_file)
         self._report_published(releases.publish(worker=found, number=number))
 
     def _report_published(self, versions: Iterable[rows.AppVersion]) -> None:
@@ -221,7 +201,7 @@ def _add_offline_commands(commands: Any) -> None:
         help="private key file to create; the public key is saved as KEY.pub",
     )
     sign = commands.add_parser("sign", help="sign a volunteer app")
-    sign.add_argument("worker", type=_worker, metavar="WORKER", help=APP_HELP)
+    sign.add_argument("worker", type=_worker, metavar="WORKER", help=f"{APP_HELP}, or a file")
     introduce = commands.add_parser(
         "introduce", help="sign a new public key with a previous key, so that clients accept it"
     )
@@ -229,7 +209,7 @@ def _add_offline_commands(commands: Any) -> None:
     for subparser in (sign, introduce):
         subparser.add_argument("--key", type=_key, required=True, help="the private key file")
     sign.add_argument(
-        "--to", type=Path, metavar="FILE", help="where to save the signature of a single-file app"
+        "--to", type=Path, metavar="FILE", help="where to save the signature of a file"
     )
     introduce.add_argument(
         "--to", type=Path, required=True, metavar="FILE", help="where to save the introduction"
@@ -249,7 +229,7 @@ def _reject_option(value: object, option: str, why: str) -> None:
 
 
 def _worker(value: str) -> Path:
-    """Parse the path of a volunteer app, which is a folder or a single program file."""
+    """Parse the path of a volunteer app's folder, or of a file for an official BOINC server."""
     return Path(value) if Path(value).is_dir() else _file(value)
 
 
