@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all slow-list durations mutants lint bench soak worker pins record expected screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all slow-list durations mutants lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -86,10 +86,6 @@ screenshots: ## Refresh the README's screenshots from a new demo site
 expected: ## Record the runtime image's SHA-256 and the demo's fingerprint, after the engine has changed
 	@scripts/setup.sh run
 	@$(PYTHON_BIN) -m scripts.expected
-
-record: ## Record what a release makes of the inputs in tests/compatibility (RELEASE=HEAD)
-	@scripts/setup.sh check
-	@$(PYTHON_BIN) -m tests.compatibility $(or $(RELEASE),HEAD)
 
 pins: ## Update pinned packages to their latest patch releases (except gunicorn and the sandbox's packages)
 	@scripts/setup.sh check

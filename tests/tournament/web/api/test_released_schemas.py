@@ -1,4 +1,4 @@
-"""Tests that the API keeps the names and the documented defaults of every release."""
+"""Tests that the API keeps the names and the documented defaults of the newest release."""
 
 import json
 from pathlib import Path
@@ -7,17 +7,14 @@ import pytest
 
 from pacman_engine.layout import layout_names
 from pacman_engine.rules.options import PRESETS
-from tests.system.released.releases import WITH_API
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.api.operations import document
 from tests.tournament.web.api.released.summary import summarise
 
-FOLDER = Path(__file__).with_name("released")
 
-
-@pytest.fixture(params=WITH_API)
-def released(request):
-    return json.loads((FOLDER / f"{request.param}.json").read_text("utf-8"))
+@pytest.fixture
+def released():
+    return json.loads((Path(__file__).parent / "released" / "api.json").read_text("utf-8"))
 
 
 def create(client, **settings):

@@ -1,1 +1,1 @@
-"""The names and defaults in each release's OpenAPI schema, on which clients rely."""
+"""The names and defaults in the newest release's OpenAPI schema, on which clients rely."""

@@ -1,6 +1,6 @@
-"""Prints the names and defaults of an OpenAPI schema, to be saved as a release's file here.
+"""Prints the names and defaults of an OpenAPI schema, to be saved here at each release.
 
-python -m tests.tournament.web.api.released.summary < openapi.json > RELEASE.json
+python -m tests.tournament.web.api.released.summary < openapi.json > api.json
 """
 
 from __future__ import annotations
