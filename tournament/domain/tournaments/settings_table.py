@@ -40,7 +40,7 @@ MAX_SEED = 10**9
 RulesName = models.TextChoices(  # type: ignore[call-overload]
     "RulesName", {name.upper().replace("-", "_"): name for name in PRESETS}
 )
-"""The presets. Generated API clients and operators' scripts import a class of this name."""
+"""The presets. Generated API clients import a class of this name."""
 
 
 class Backend(models.TextChoices):
