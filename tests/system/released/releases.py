@@ -20,9 +20,10 @@ IMAGES = {
     "9d66fd3e": "e7a406f81da2ba3caab5c4779826f362a37abeef878c66f3d5947bf423401796",
     "6d10c03d": "126c13a13534c6a0bc63ec03f708ccb9ba5cb341a7c3b6b43a6e7a72eb1d2289",
     "6106fa79": "0431ae7bf49144a23c484d9da26272b02e1e11c245aa02328a9373b16f3ac3b8",
+    "4342ec93": "2b616698b0c826fc87e1dea5c90c2a5f284b238f6e50510f59a7d5438972543d",
 }
 OLDEST, *_ = IMAGES
-WITH_API = WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
+WITH_BACKUP_AND_RUN = list(IMAGES)[3:]
 WITH_STUDENTS_FILES = RECENT = list(IMAGES)[5:]
 SERVERS = ["mariadb", pytest.param("mysql", marks=pytest.mark.conda)]
 
