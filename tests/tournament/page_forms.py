@@ -39,3 +39,8 @@ class Page:
 
 def visit(client, path):
     return Page(client.get(path, follow=True))
+
+
+def save_course_settings(client, **changes):
+    """Save the course's settings form with `changes`. An empty list unticks a box."""
+    return visit(client, "/instructor/course/").press("^Save", **changes)

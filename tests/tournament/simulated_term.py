@@ -29,7 +29,7 @@ from tournament.results.ratings.models import Refresh
 from tournament.results.ratings.rank_history import MAX_TREND
 
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
-FORM = {
+ONCE_FORM = {
     "name": "Nightly",
     "field": "all",
     "rules": "modern",
@@ -46,6 +46,7 @@ FORM = {
     "warnings": 3,
     "total": 900,
 }
+FORM = ONCE_FORM | {"repeat": "weekly"}
 
 
 def utc(text):

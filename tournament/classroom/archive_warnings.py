@@ -48,7 +48,7 @@ def archive_warnings(course: Course) -> list[TodoItem]:
             f"{extension.team} has extra time for {extension.tournament}. The team's submission"
             " cannot be entered while the course is archived."
         )
-        warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}extensions/"))
+        warnings.append(TodoItem(message, f"{extension.tournament.get_absolute_url()}teams/"))
     gradings = list(course.gradings.select_related("tournament", "series"))
     for grading in gradings:
         source = f" for {grading.source_name}" if grading.source_name else ""

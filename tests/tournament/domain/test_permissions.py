@@ -105,7 +105,6 @@ ENDPOINTS = [
     Endpoint("/invitations/{token}/", allow(S, M, I), "post"),
     Endpoint("/instructor/", allow(T, I)),
     Endpoint("/instructor/work/again/", allow(I), "post"),
-    Endpoint("/instructor/teams/", allow(T, I)),
     Endpoint("/instructor/teams.csv", allow(T, I)),
     Endpoint("/instructor/teams.xlsx", allow(T, I)),
     Endpoint("/instructor/people/", allow(T, I)),

@@ -26,7 +26,7 @@ def staff(clock, course, ada, client_of):
 
 @pytest.fixture
 def series(staff):
-    staff.post("/series/new/", FORM | {"last_day": "2026-11-06", "results": "hidden"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-11-06", "results": "hidden"})
     return Series.objects.get()
 
 

@@ -26,18 +26,14 @@ class Access(models.TextChoices):
 
     @classmethod
     def of(cls, course: Course) -> Access:
-        return cls.combining(anyone_joins=course.anyone_joins, is_private=course.is_private)
+        if course.anyone_joins:
+            return cls.MEMBERS if course.is_private else cls.OPEN
+        return cls.ROSTER if course.is_private else cls.ROSTER_PUBLIC
 
     @classmethod
-    def combining(cls, *, anyone_joins: bool, is_private: bool) -> Access:
-        if anyone_joins:
-            return cls.MEMBERS if is_private else cls.OPEN
-        return cls.ROSTER if is_private else cls.ROSTER_PUBLIC
-
-    @classmethod
-    def offered(cls, *kept: object) -> list[tuple[str, str]]:
-        """Return a form's choices: `ROSTER`, `OPEN` and any members passed as `kept`."""
-        return [(one.value, one.label) for one in cls if one in (cls.ROSTER, cls.OPEN, *kept)]
+    def offered(cls, kept: object) -> list[tuple[str, str]]:
+        """Return a form's choices: `ROSTER`, `OPEN` and the course's own, `kept`."""
+        return [(one.value, one.label) for one in cls if one in (cls.ROSTER, cls.OPEN, kept)]
 
     @property
     def short_label(self) -> str:

@@ -66,7 +66,7 @@ def submitting(team: Team) -> Iterator[datetime]:
 
 def notify_instructors(tournament: Tournament, key: str, message: str) -> None:
     """Send the instructors a notification that links to the tournament's deadline extensions."""
-    path = f"tournaments/{tournament.slug}/extensions/"
+    path = f"tournaments/{tournament.slug}/teams/"
     notification = Notification(f"{key}-staff", tournament.name, message, path, "Extensions")
     notify_staff(tournament.course_id, notification)
 

@@ -67,7 +67,6 @@ urlpatterns = [
     path(f"{_MATCH}debug/<str:side>/", debug_match, _FIND, name="match_debug"),
     path("instructor/", dashboard, name="instructor"),
     path("instructor/work/again/", retry_failed_work, name="work_again"),
-    path("instructor/teams/", instructor.teams, name="teams"),
     path("instructor/teams/draw/", team_management.assign_randomly, name="draw"),
     path("instructor/baselines/", baselines.index, name="baselines"),
     path("instructor/baselines/ladder/", baselines.add_ladder, name="add_ladder"),

@@ -21,7 +21,7 @@ from tournament.domain.courses.models import (
     MAX_NAME,
     Course,
 )
-from tournament.web.common import earlier_posts, markdown
+from tournament.web.common import markdown
 from tournament.web.common.form_fields import CourseDateTimeField
 from tournament.web.common.number_fields import IntegerField
 from tournament.web.courses.plan_form import CourseSelect, PlanFields
@@ -49,11 +49,7 @@ class NameAndAccessForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self._offer_access(self.initial.get("access"))
-
-    def _offer_access(self, *kept: object) -> None:
-        """Show `OPEN`, `ROSTER` and `kept` as choices. Old pages may post any `Access` value."""
-        self.fields["access"].widget.choices = Access.offered(*kept, self.data.get("access"))
+        self.fields["access"].widget.choices = Access.offered(self.initial.get("access"))
 
     def clean_name(self) -> str:
         return clean_title(self.cleaned_data["name"], max_length=MAX_NAME)
@@ -89,7 +85,6 @@ class CourseForm(NameAndAccessForm):
 class CourseSettingsForm(CourseForm, PracticeLimitsForm):
     ADVANCED = ("hides_names", "teams_lock_at", *PracticeLimitsForm.base_fields)
 
-    complete = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
     hides_names = forms.BooleanField(
         label="Hide members' names from other teams",
         help_text="Only a team's own members and the staff can see who is in the team.",
@@ -103,17 +98,11 @@ class CourseSettingsForm(CourseForm, PracticeLimitsForm):
     )
 
     def __init__(self, data: QueryDict | None = None, *, course: Course) -> None:
-        current = model_to_dict(course) | {"access": Access.of(course)}
-        self._omitted: set[str] = set()
-        given = None
-        if data is not None:
-            given, self._omitted = earlier_posts.course_settings(data, current, self.base_fields)
-        super().__init__(given, initial=current)
+        super().__init__(data, initial=model_to_dict(course) | {"access": Access.of(course)})
 
     def values(self) -> dict[str, Any]:
         """Return the keyword arguments for `change_course`. The form must be valid."""
-        ignored = {"complete", *self._omitted}
-        data = {name: value for name, value in self._course_fields().items() if name not in ignored}
+        data = self._course_fields()
         if data.get("teams_lock_at"):  # read in the time zone that is saved along with it
             zone = ZoneInfo(data["time_zone"] or settings.TIME_ZONE)
             data["teams_lock_at"] = data["teams_lock_at"].replace(tzinfo=zone)

@@ -14,12 +14,11 @@ from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.lateness import has_submitted_late
 from tournament.domain.tournaments.models import Extension, PlannedExtension
 from tournament.pipeline.planning import accommodations, extensions
-from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.return_page import redirect_back
-from tournament.web.extensions.forms import EVERY_DEADLINE, ExtraTimeForm
+from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant
 from tournament.web.tournaments.action_preview import Question, confirmation_page
 
@@ -33,7 +32,7 @@ def give(request: SignedInRequest) -> HttpResponse:
     """Give extra time in any of the course's tournaments, to a team or to a `student`."""
     if request.method != "POST":
         return redirect(_teams_with_extra_time())
-    course, data = course_of(request), earlier_posts.extra_time(request.POST, EVERY_DEADLINE)
+    course, data = course_of(request), request.POST
     key, student = data.get("student", ""), None
     if key:
         key = key if key.isdecimal() and len(key) < 10 else "0"

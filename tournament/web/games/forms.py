@@ -12,7 +12,6 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 
-from pacman_engine.layouts.maze_names import BUILT_IN
 from pacman_engine.rules.options import OPTIONS, PRESETS, Rules
 from pacman_engine.rules.text import title
 from pacman_engine.teams.library import Library
@@ -28,7 +27,7 @@ from tournament.domain.tournaments.settings_table import GAME, SETTINGS
 from tournament.pipeline import games
 from tournament.pipeline.planning.setting_choices import SettingChoices, as_settings
 from tournament.pipeline.planning.setting_validation import validate_game
-from tournament.web.common import earlier_posts, number_fields
+from tournament.web.common import number_fields
 from tournament.web.tournaments.setting_fields import form_field
 
 _FROM_PRESET = "As in the rules"
@@ -69,8 +68,7 @@ def read_library(file: UploadedFile[Any], game: CourseGame) -> tuple[Library, li
 
 
 def version_of(game: CourseGame) -> str:
-    dialect = {game.maze_dialect} - {BUILT_IN}  # Pages of earlier releases stay valid.
-    text = json.dumps([game.document(), sorted(game.layouts), *dialect], sort_keys=True)
+    text = json.dumps([game.document(), sorted(game.layouts), game.maze_dialect], sort_keys=True)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
@@ -132,8 +130,7 @@ class GameForm(forms.Form):
         data = self.cleaned_data
         if data.get("library") and data.get("remove_library"):
             self.add_error("remove_library", "Either upload a library or remove it, not both.")
-        needs_layout = data.get("mazes") == [] and not earlier_posts.allows_no_layout(data)
-        if needs_layout and "layouts" in data:
+        if data.get("mazes") == [] and "layouts" in data:
             if not data["layouts"]:
                 self.add_error("layouts", "Tick at least one layout, or enter a random maze.")
             elif len(data["layouts"]) == data["shown"] and self._may_follow(data["layouts"]):

@@ -8,15 +8,12 @@ from . import views
 
 app_name = "series"
 urlpatterns = [
-    path("series/new/", views.create, name="create"),
     path("series/<int:pk>/", views.to_season, name="detail"),
     path("series/<int:pk>/season/", season.table, name="season"),
     path("series/<int:pk>/season/<slug:day>/", season.future_run, name="run"),
     path("series/<int:pk>/season/<slug:day>/<int:team>/", season.cell, name="cell"),
-    path("series/<int:pk>/results/", views.to_season, name="results"),
     path("series/<int:pk>/settings/", views.settings, name="settings"),
     path("series/<int:pk>/edit/", views.edit, name="edit"),
-    path("series/<int:pk>/teams/", views.teams, name="teams"),
     path("series/<int:pk>/release/", release.of_series, name="release"),
     path("series/<int:pk>/end/", views.end, name="end"),
     path("series/<int:pk>/delete/", delete_repeating, name="delete"),

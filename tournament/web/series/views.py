@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from urllib.parse import urlencode
-
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
-from django.urls import reverse
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
@@ -17,26 +13,15 @@ from tournament.classroom.series import calendar_feed, services
 from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Resource, course_access
 from tournament.domain.tournaments.deadlines import format_moment
-from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.private_courses import private_course_page
-from tournament.web.extensions import views as extension_views
 from tournament.web.tournaments.form_summary import form_summary
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.views import settings as settings_views
 
 from .forms import SeriesForm
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def create(request: SignedInRequest) -> HttpResponseBase:
-    if request.method == "POST":
-        return settings_views.create(request, repeats=True)
-    query = urlencode({**request.GET.dict(), "preset": "league"})
-    return redirect(f"{reverse('tournaments:create')}?{query}")
 
 
 @require_safe
@@ -57,7 +42,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
         return _settings_tab(request, series, form)
     about_dates = [*form.game_warnings, *form.warnings_about_dates()]
     with flash_result(request, "Settings saved."):
-        values = earlier_posts.series_settings(request.POST, form.values())
+        values = form.values()
         form.save_rates()
         about_dates += services.change(series=series, actor=request.user, **values)
         series.refresh_from_db()
@@ -127,14 +112,6 @@ def _overrides_warning(series: Series) -> str:
 @requires(Resource.STAFF)
 def to_season(request: HttpRequest, pk: int) -> HttpResponse:
     return redirect(_series(pk).season_url)
-
-
-@require_http_methods(["GET", "HEAD", "POST"])
-@requires(Resource.MANAGE)
-def teams(request: SignedInRequest, pk: int) -> HttpResponseBase:
-    """Forward a request for the removed *Teams* tab to the extra time view, so old pages work."""
-    _series(pk)
-    return extension_views.give(request)
 
 
 @require_POST

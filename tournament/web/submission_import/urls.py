@@ -13,6 +13,6 @@ urlpatterns = [
     path("instructor/import/", views.upload, name="upload"),
     path(_STAGED, views.review, name="review"),
     path(f"{_STAGED}<slug:step_id>/", views.assign, name="assign"),
-    path("instructor/activity/", activity.index, name="activity"),  # URL names never change
+    path("instructor/activity/", activity.index, name="activity"),
     path("teams/<slug:slug>/upload/", team_upload.upload, name="for_team"),
 ]

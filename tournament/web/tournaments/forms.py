@@ -257,7 +257,7 @@ class TournamentForm(ReleaseFields):
         is_new = not (self.tournament or self.own_settings)
         if is_new and given.get("seeded_from") == default_source(key_of(self.choices.course)):
             given["seeded_from"] = None
-        if self.has_choice and "starts_itself" not in self.own_settings:
+        if "starts_itself" not in self.own_settings:
             given["starts_itself"] = bool(
                 data.get("submissions_close_at") and data["starts_itself"]
             )

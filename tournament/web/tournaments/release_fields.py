@@ -26,7 +26,7 @@ _LABELS = {
 class ReleaseFields(forms.Form):
     """The `release` and `freeze` fields, which say when results become public.
 
-    They are converted to the `results` setting and its times. Older pages post those directly.
+    They are converted to the `results` setting and its times. The API sends those directly.
     """
 
     release = forms.ChoiceField(label="Release results", choices=_LABELS, required=False)

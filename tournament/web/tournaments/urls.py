@@ -38,8 +38,7 @@ urlpatterns = [
     path(f"{_SLUG}results/", settings.set_visibility, name="results"),
     path(f"{_SLUG}release/", release.of_tournament, name="release"),
     path(f"{_SLUG}teams/", teams.of_tournament, name="teams"),
-    path(f"{_SLUG}extensions/", teams.of_tournament, name="extensions"),
-    path(f"{_SLUG}extensions/<int:number>/withdraw/", teams.revoke, name="withdraw"),
+    path(f"{_SLUG}extensions/", teams.from_notification, name="extensions"),
     path(f"{_SLUG}edit/", settings.edit, name="edit"),
     path(f"{_SLUG}delete/", delete_tournament, name="delete"),
     re_path(

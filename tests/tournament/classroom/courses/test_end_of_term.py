@@ -45,7 +45,7 @@ def test_archiving_warns_about_hidden_results(owner, cup):
 
 
 def test_archiving_warns_about_an_open_extension(owner, cup, bobs_team):
-    link = f'href="{cup.get_absolute_url()}extensions/"'
+    link = f'href="{cup.get_absolute_url()}teams/"'
     cup.extensions.create(team=bobs_team, until=timezone.now(), reason="ill")
     Tournament.objects.update(started_at=timezone.now())
     assert link in owner.get("/instructor/course/").text

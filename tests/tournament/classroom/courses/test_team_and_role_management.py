@@ -6,6 +6,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from tests.tournament.classroom.rosters.import_helpers import teams, text_of
+from tests.tournament.page_forms import save_course_settings
 from tournament.classroom.teams.membership import ASSIGNED_BY_STAFF, NAME_TAKEN
 from tournament.domain.courses.enrolment import appoint
 
@@ -58,15 +59,15 @@ def test_a_merge_that_is_too_large_changes_nothing(do, make_team, make_user, bob
     assert teams()["Night Owls"] == {"bob"}
 
 
-def test_a_course_can_let_only_staff_manage_teams(do, bob, bobs_team, vic):
-    do("/instructor/course/", name="AI", anyone_joins="on")
+def test_a_course_can_let_only_staff_manage_teams(do, client_of, ada, bob, bobs_team, vic):
+    save_course_settings(client_of(ada), students_choose_teams=[])
     for path, user in (("found", vic), ("leave", bob)):
         assert ASSIGNED_BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
     assert teams() == {"Night Owls": {"bob"}}
 
 
-def test_unenrolled_and_removed_users_cannot_create_a_team(do, make_user, vic):
-    do("/instructor/course/", name="AI", students_choose_teams="on")
+def test_unenrolled_and_removed_users_cannot_create_a_team(do, client_of, ada, make_user, vic):
+    save_course_settings(client_of(ada), name="AI", access="roster_public")
     assert "Only invited people" in do("/my-team/found/", make_user("sam"), name="A")
     do(f"{page_of(vic)}remove/")
     assert "no longer in AI" in do("/my-team/found/", vic, name="B")

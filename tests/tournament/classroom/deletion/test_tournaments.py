@@ -205,7 +205,7 @@ def test_a_graded_tournament_is_refused_until_no_grade_comes_from_it(course, sta
 @pytest.fixture
 def nightly(clock, rivals, staff):
     """Return the draft of the first run of a nightly series, on 24 October at 02:00."""
-    staff.post("/series/new/", FORM | {"last_day": "2026-11-30"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-11-30"})
     return Tournament.objects.get()
 
 
@@ -281,7 +281,7 @@ def test_notifications_about_its_deadline_and_extensions_are_deleted(
     staff.post("/announcements/new/", {"title": "News", "text": "Text", "form_key": "0" * 32})
     others = set(Notice.objects.all())
     extension = {"team": rivals[1].pk, "until": "2026-10-28T18:00", "reason": "ill"}
-    staff.post(f"{nightly.get_absolute_url()}extensions/", extension)
+    staff.post(f"{nightly.get_absolute_url()}teams/", extension)
     clock.shift(13 * HOUR)
     tick()
     assert others

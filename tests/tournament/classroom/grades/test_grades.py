@@ -78,7 +78,7 @@ def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, riva
 
 def test_more_scheduled_tournaments_raise_the_confidence_against_a_baseline(clock, rivals, staff):
     keys = [make_baselines(1)[0].pk]
-    staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-10-28"})
     clock.shift(7 * DAY)
     play_to_completion()
     last = Tournament.objects.latest("night")

@@ -69,7 +69,7 @@ def test_a_scheme_outlives_its_draft(staff):
 
 def test_a_series_can_change_and_end_while_it_and_its_draft_have_schemes(clock, staff, rivals):
     form = FORM | {"last_day": "2026-10-28"}
-    staff.post("/series/new/", form)
+    staff.post("/tournaments/new/", form)
     series, draft = Series.objects.get(), Tournament.objects.get()
     submit(staff, f"{draft.get_absolute_url()}grades/?add")
     submit(staff, f"/series/{series.pk}/grades/", best_runs=3)

@@ -205,7 +205,7 @@ def test_an_incomplete_selection_publishes_nothing(grading, staff, rivals):
 
 @pytest.mark.database
 def test_grades_of_a_series_follow_the_visibility_of_its_runs(clock, rivals, staff, course, bob):
-    staff.post("/series/new/", FORM | {"last_day": "2026-11-28"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-11-28"})
     clock.shift(7 * DAY)
     play_to_completion()
     grading = Grading.objects.create(course=course, series=Series.objects.get(), for_playing=10)

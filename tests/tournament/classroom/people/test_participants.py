@@ -53,7 +53,7 @@ def test_later_runs_are_corrected_on_request_unless_the_student_was_in_a_third_t
 ):
     (owls, birds), third = rivals, make_team("Larks", vic)
     add_agent(third)
-    staff.post("/series/new/", FORM | {"last_day": "2026-10-27"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-10-27"})
     clock.shift(5 * DAY)
     play_to_completion(play_quickly)
     runs, person = list(Tournament.objects.order_by("night")), eve.enrolments.get()

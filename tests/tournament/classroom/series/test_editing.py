@@ -9,6 +9,7 @@ import pytest
 from icalendar import Calendar
 
 from tests.tournament.factories import make_teams
+from tests.tournament.page_forms import save_course_settings
 from tests.tournament.simulated_term import DAY, FORM, HOUR, notifications_of, tick, utc
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.series.models import Series
@@ -25,7 +26,7 @@ def staff(clock, rivals, client_of, ada):
 @pytest.fixture
 def run(staff):
     """The first scheduled tournament of a series, with a deadline of 24 October at 18:00."""
-    staff.post("/series/new/", SATURDAYS)
+    staff.post("/tournaments/new/", SATURDAYS)
     return Tournament.objects.get()
 
 
@@ -42,7 +43,7 @@ def edit_series(staff, run, **fields):
 
 def extend(staff, run, team, until="2026-10-28T18:00"):
     given = {"team": team.pk, "until": until, "reason": "ill"}
-    assert staff.post(f"{run.get_absolute_url()}extensions/", given).status_code == 302
+    assert staff.post(f"{run.get_absolute_url()}teams/", given).status_code == 302
 
 
 def calendar(client):
@@ -71,7 +72,7 @@ def test_a_run_with_an_extension_survives_skipping_and_ending_the_series(staff, 
 
 def test_a_postponed_run_stays_when_the_time_zone_changes(staff, run):
     edit_run(staff, run, "2026-10-26T18:00")
-    staff.post("/instructor/course/", {"name": "AI", "time_zone": "America/New_York"})
+    save_course_settings(staff, name="AI", time_zone="America/New_York")
     run.refresh_from_db()
     assert run.submissions_close_at == utc("2026-10-26 18:00")
 
@@ -139,7 +140,7 @@ def test_a_team_with_an_extension_cannot_be_deselected_unnoticed(staff, run, riv
     own = {"name": run.name, "field": "chosen", "teams": [rivals[1].pk, make_teams(1)[0].pk]}
     url = f"{run.get_absolute_url()}edit/"
     assert rivals[0].name in staff.post(url, FORM | own).context["form"].errors["teams"][0]
-    staff.post(f"{run.get_absolute_url()}extensions/{run.extensions.get().pk}/withdraw/")
+    staff.post(f"/instructor/extensions/{run.extensions.get().pk}/revoke/")
     assert staff.post(url, FORM | own).status_code == 302
 
 

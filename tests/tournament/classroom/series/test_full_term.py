@@ -7,6 +7,7 @@ import pytest
 from pacman_engine.teams.upload.archive import find_team
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.factories import add_agent
+from tests.tournament.page_forms import save_course_settings
 from tests.tournament.pipeline.real_tournament import run_master
 from tests.tournament.simulated_term import (
     FORM,
@@ -38,14 +39,14 @@ NIGHTLY = FORM | {
 @pytest.mark.long
 @pytest.mark.django_db(transaction=True)
 def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, runtime_image):
-    client_of(ada).post("/instructor/course/", {"name": "AI", "time_zone": "Berlin"})
+    save_course_settings(client_of(ada), name="AI", time_zone="Berlin")
     import_roster(client_of(ada), ROSTER, invite="")
     claim_roster_entry(entry=roster_entry("s0"), user=bob)
     claim_roster_entry(entry=roster_entry("s2"), user=eve)
     teams, source = list(course.teams.all()), store.put(find_team("wanderer").to_zip())
     for team in teams:
         Check.objects.create(agent=add_agent(team, sha256=source), state="done")
-    client_of(ada).post("/series/new/", NIGHTLY)
+    client_of(ada).post("/tournaments/new/", NIGHTLY)
     series = Series.objects.get()
 
     for number, day in enumerate(series.days, 1):
@@ -77,7 +78,7 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
     clock.move_to(utc("2027-03-28 12:00"), tick=True)
     staff, student, last = client_of(ada), client_of(bob), runs[-1].get_absolute_url()
     add_agent(teams[0], sha256=store.put(find_team("crasher").to_zip()))
-    staff.post(f"{last}extensions/", {"team": teams[0].pk, "reason": "ill"})
+    staff.post(f"{last}teams/", {"team": teams[0].pk, "reason": "ill"})
     run_master(workers=1)
     assert re.search(
         r"of 60\. The same error .* 3 matches .*crasher\.py line 23", notifications_of(bob)[61]
@@ -101,7 +102,7 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
     archive(course=course)
     clock.move_to(utc("2027-10-01 12:00"))
     next_course = create_course(name="AI 2027", owner=ada, follows=series.course)
-    client_of(ada).post("/courses/ai-2027/series/new/", NIGHTLY | {"last_day": "2028-02-11"})
+    client_of(ada).post("/courses/ai-2027/tournaments/new/", NIGHTLY | {"last_day": "2028-02-11"})
     tick()
     assert next_course.tournaments.get().submissions_close_at == utc("2027-10-03 00:00")
     assert course.tournaments.count() == 62

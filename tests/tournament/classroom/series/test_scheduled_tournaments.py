@@ -7,6 +7,7 @@ from icalendar import Calendar
 
 from tests.tournament.classroom.rosters.import_helpers import text_of
 from tests.tournament.factories import add_agent
+from tests.tournament.page_forms import save_course_settings
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
     DAY,
@@ -36,7 +37,7 @@ def staff(clock, rivals, client_of, ada):
 
 @pytest.fixture
 def series(staff):
-    staff.post("/series/new/", WEEK)
+    staff.post("/tournaments/new/", WEEK)
     return Series.objects.get()
 
 
@@ -71,7 +72,7 @@ def test_an_invalid_series_is_rejected_with_the_reason(staff):
         ({"last_day": "9999-12-31"}, "at most 366 days"),
         ({"also": "0001-01-01"}, "Check the year"),
     ):
-        assert expected in staff.post("/series/new/", WEEK | fields).text
+        assert expected in staff.post("/tournaments/new/", WEEK | fields).text
     assert not Series.objects.exists()
 
 
@@ -127,9 +128,9 @@ def test_a_series_can_freeze_results_from_a_date_and_publish_them_together(serie
 
 
 def test_runs_follow_a_change_of_the_course_time_zone(series, staff):
-    wrong = staff.post("/instructor/course/", {"name": "AI", "time_zone": "Mars"}, follow=True)
+    wrong = save_course_settings(staff, name="AI", time_zone="Mars")
     assert "Unknown time zone" in wrong.text
-    staff.post("/instructor/course/", {"name": "AI", "time_zone": "new york"})
+    save_course_settings(staff, name="AI", time_zone="new york")
     assert series.nights.get().submissions_close_at == utc("2026-10-24 06:00")
 
 
@@ -179,7 +180,7 @@ def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, riva
     chosen, _ = make_baselines(2)
     started_tournament(rivals, name="Nightly, 25 Oct 2026")
     fields = {"also": "25.10.2026", "field": "baselines", "baselines": [chosen.pk]}
-    staff.post("/series/new/", FORM | fields)
+    staff.post("/tournaments/new/", FORM | fields)
     clock.shift(5 * DAY)
     tick()
     run = Series.objects.get().nights.get(name="Nightly, 25 Oct 2026 (2)")
@@ -188,8 +189,8 @@ def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, riva
 
 def test_a_series_or_a_tournament_is_copied_from_any_tournament(staff, rivals):
     started_tournament(rivals, length=44, system="swiss")
-    for page in ("series", "tournaments"):
-        form = staff.get(f"/{page}/new/?like=tiny-cup", follow=True).context["form"]
+    for preset in ("league", ""):
+        form = staff.get(f"/tournaments/new/?like=tiny-cup&preset={preset}").context["form"]
         values = [form[name].value() for name in ("name", "length", "system", "field")]
         assert values == ["Copy of Tiny cup", 44, "swiss", "chosen"]
 
@@ -209,7 +210,7 @@ def test_calendar_events_use_utc_and_keep_their_uid(series, staff, clock):
 
 def test_a_teams_own_calendar_has_its_extension(series, staff, rivals, client_of, bob, anonymous):
     given = {"team": rivals[0].pk, "until": "2026-10-24T12:00", "reason": "ill"}
-    staff.post(f"{series.nights.get().get_absolute_url()}extensions/", given)
+    staff.post(f"{series.nights.get().get_absolute_url()}teams/", given)
     own = client_of(bob).get("/tournaments/").context["calendar"]
     assert events(anonymous, own)[0].start == utc("2026-10-24 10:00")
     assert events(anonymous, f"{own}x")[0].start == utc("2026-10-24 00:00")

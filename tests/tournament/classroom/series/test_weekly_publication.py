@@ -5,6 +5,7 @@ from datetime import time
 import pytest
 
 from tests.tournament.factories import make_teams
+from tests.tournament.page_forms import save_course_settings
 from tests.tournament.simulated_term import FORM, play_jobs, play_to_completion, tick, utc
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.series import publication
@@ -40,7 +41,7 @@ def at(clock):
 
 def save(staff, form):
     series = Series.objects.first()
-    url = f"/series/{series.pk}/edit/" if series else "/series/new/"
+    url = f"/series/{series.pk}/edit/" if series else "/tournaments/new/"
     assert staff.post(url, form).status_code == 302
 
 
@@ -135,7 +136,7 @@ def test_decisions_about_one_run_have_priority(staff, at):
 
 def test_the_rule_follows_the_time_zone_and_stops_in_an_archived_course(staff, at, course):
     save(staff, MONDAYS)
-    staff.post("/instructor/course/", {"name": "AI", "time_zone": "New York"})
+    save_course_settings(staff, name="AI", time_zone="New York")
     assert Series.objects.get().next_publication_at == utc("2026-10-26 13:00")
     at("10-24 09:00")
     archive(course=course)
@@ -143,11 +144,10 @@ def test_the_rule_follows_the_time_zone_and_stops_in_an_archived_course(staff, a
     assert not publication.due()
 
 
-def test_the_rule_needs_a_time_and_survives_the_released_form(staff):
-    form = staff.post("/series/new/", MONDAYS | {"publish_time": ""}).context["form"]
+def test_the_rule_needs_a_time_and_ends_with_public_results(staff):
+    form = staff.post("/tournaments/new/", MONDAYS | {"publish_time": ""}).context["form"]
     assert list(form.errors) == ["publish_time"]
     save(staff, MONDAYS)
-    save(staff, PUBLIC | {"results": "hidden"})
     assert Series.objects.get().publish_weekday == 0
     save(staff, MONDAYS | {"results": "public"})
     assert Series.objects.get().next_publication_at is None

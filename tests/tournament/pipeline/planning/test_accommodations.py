@@ -66,8 +66,8 @@ def staff(client_of, ada):
 
 
 def accommodate(staff, user, hours=48):
-    given = {"holder": f"p{user.enrolments.get().pk}", "hours": hours, "reason": REASON}
-    response = staff.post(PAGE, {f"accommodation-{name}": value for name, value in given.items()})
+    given = {"student": user.enrolments.get().pk, "hours": hours, "reason": REASON}
+    response = staff.post(PAGE, given | {"tournament": "all"})
     assert response.status_code == 302
 
 

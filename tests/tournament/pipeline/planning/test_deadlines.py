@@ -22,8 +22,8 @@ from tests.tournament.pipeline.submissions.upload_factories import (
 )
 from tests.tournament.simulated_term import (
     DAY,
-    FORM,
     HOUR,
+    ONCE_FORM,
     notifications_of,
     play_to_completion,
     tick,
@@ -262,11 +262,11 @@ def test_sources_are_not_published_while_a_team_can_still_submit(
 
 def test_a_mistyped_year_is_rejected_or_shown(cup, owls, client_of, ada, bob):
     staff, given = client_of(ada), {"team": owls.pk, "reason": "ill"}
-    page = staff.post("/tournaments/cup/extensions/", given | {"until": "2062-01-05T10:00"})
+    page = staff.post("/tournaments/cup/teams/", given | {"until": "2062-01-05T10:00"})
     assert "until" in page.context["form"].errors
-    staff.post("/tournaments/cup/extensions/", given | {"until": "2028-01-05T10:00"})
+    staff.post("/tournaments/cup/teams/", given | {"until": "2028-01-05T10:00"})
     assert "5 January 2028" in notifications_of(bob)[0]
     assert "5 January 2028, 10:00 UTC</time>" in client_of(bob).get("/my-team/").text
     past = {"submissions_close_at": "2026-01-05T10:00", "starts_itself": "on"}
-    page = staff.post("/tournaments/new/", FORM | past)
+    page = staff.post("/tournaments/new/", ONCE_FORM | past)
     assert "submissions_close_at" in page.context["form"].errors

@@ -160,7 +160,7 @@ def test_jobs_go_only_to_trusted_hosts_while_the_code_must_stay_private(
 def test_only_a_rejected_entry_is_shown_as_an_error(cup, rivals, clock, client_of, ada):
     def levels(team, until):
         given = {"team": team.pk, "until": until, "reason": "could not enter the lab"}
-        page = client_of(ada).post("/tournaments/cup/extensions/", given, follow=True)
+        page = client_of(ada).post("/tournaments/cup/teams/", given, follow=True)
         return [message.level_tag for message in page.context["messages"]]
 
     assert levels(rivals[0], f"{timezone.now() + 3 * DAY:%Y-%m-%dT%H:%M}") == ["success"]

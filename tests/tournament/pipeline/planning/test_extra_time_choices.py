@@ -224,7 +224,7 @@ def test_late_code_changes_a_public_bracket_only_with_approval(final, how, ada, 
         use(final, final.upload().version)
     assert entry_at(final, 49) == 1
     assert all("approval" in notifications_of(user)[-1] for user in (ada, bob))
-    page = client_of(ada).get(f"{final.run.get_absolute_url()}extensions/", follow=True)
+    page = client_of(ada).get(f"{final.run.get_absolute_url()}teams/", follow=True)
     assert "bracket" in part_of(page, "//*[@id='give']//form")[0]
     final.extend(None)
     assert final.entry == 2

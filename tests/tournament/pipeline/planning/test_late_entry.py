@@ -178,7 +178,7 @@ def test_counting_for_all_needs_a_preview_that_contains_the_outcome(db, client_o
     cup = started_tournament(teams)
     play_to_completion(crashes=teams[:1])
     add_agent(teams[0])
-    staff, url = client_of(ada), f"{cup.get_absolute_url()}extensions/"
+    staff, url = client_of(ada), f"{cup.get_absolute_url()}teams/"
     given = {"team": teams[0].pk, "reason": "ill", "counts_for_all": "on"}
     changes = staff.post(url, given).context["changes"]
     assert [(one.line.entry.team, one.lowest, one.highest) for one in changes] == [

@@ -51,7 +51,7 @@ def test_a_confirmation_does_not_cover_a_submission_that_arrived_later(team, sub
 
 
 @pytest.mark.parametrize("fields", [{"based_on": 2}, {"based_on": 1, "data": SOURCE}, {}])
-def test_there_is_no_warning_for_known_or_identical_code_or_an_old_form(team, submit, fields):
+def test_there_is_no_warning_for_known_or_identical_code_or_without_a_base(team, submit, fields):
     assert submit(**fields).status_code == 201
 
 

@@ -143,9 +143,9 @@ def test_points_that_cannot_apply_are_refused(ada, course, settings, field):
     assert [one["field"] for one in refused.json()["errors"]] == [field]
 
 
-def test_a_series_passes_its_points_on_and_an_older_form_keeps_them(clock, rivals, client_of, ada):
+def test_a_series_passes_its_points_on_and_keeps_unsent_ones(clock, rivals, client_of, ada):
     staff, form = client_of(ada), FORM | {"last_day": "2026-10-28"}
-    staff.post("/series/new/", form | {"ranked_by": "matches", "draw_points": "0,5"})
+    staff.post("/tournaments/new/", form | {"ranked_by": "matches", "draw_points": "0,5"})
     run = Tournament.objects.get()
     assert staff.post(f"/series/{run.series_id}/edit/", form).status_code == 302
     assert Tournament.objects.values_list("ranked_by", "draw_points").get() == ("matches", 0.5)

@@ -21,7 +21,7 @@ DUE = [utc("2026-10-27 18:00"), utc("2026-11-10 18:00")]
 def _extra_time(clock, rivals, client_of, ada):
     """Give bob's team three days with a penalty, in a draft and in a run that has no draft yet."""
     dates = {"at": "18:00", "also": "2026-10-27, 2026-11-10"}
-    client_of(ada).post("/series/new/", FORM | dates)
+    client_of(ada).post("/tournaments/new/", FORM | dates)
     for due in DUE:
         run = FutureRun(Series.objects.get(), due.date())
         terms = {"hours": 72, "is_penalised": True, "reason": "Asked"}

@@ -259,7 +259,7 @@ COURSE_ENDPOINTS = [
         "post",
         f"{COURSE}/series",
         INSTRUCTORS,
-        "/series/new/",
+        "/tournaments/new/",
         body=_with(name="League", extra_dates=[RUN_DAY.isoformat()]),
     ),
     write(
@@ -307,13 +307,13 @@ COURSE_ENDPOINTS = [
         f"{EXTRA_TIME}planned/{{planned/number}}/revoke/",
         prepare=_schedule_run,
     ),
-    read(f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/extensions/"),
-    write("post", f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/extensions/", body=_extension),
+    read(f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/teams/"),
+    write("post", f"{RUNNING}/extensions", INSTRUCTORS, f"{RUNNING}/teams/", body=_extension),
     write(
         "delete",
         f"{RUNNING}/extensions/{{teams/slug}}",
         INSTRUCTORS,
-        f"{RUNNING}/extensions/{{extensions/number}}/withdraw/",
+        f"{EXTRA_TIME}{{extensions/number}}/revoke/",
     ),
     # Grades
     read(f"{COURSE}/my-grades", SIGNED_IN, "/my-team/grades/"),

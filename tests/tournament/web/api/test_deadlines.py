@@ -63,7 +63,7 @@ def test_the_submission_that_will_play_is_as_on_my_team(clock, course, rivals, b
 
 def test_planned_runs_have_the_calendars_deadlines(clock, course, rivals, ada, bob, eve, client_of):
     client_of(ada).post(
-        "/series/new/", FORM | {"first_day": "2026-10-26", "last_day": "2026-10-28"}
+        "/tournaments/new/", FORM | {"first_day": "2026-10-26", "last_day": "2026-10-28"}
     )
     accommodations.grant(holder=bob.enrolments.get(), hours=2, reason="Private", actor=ada)
     run = future_runs(course)[-1]

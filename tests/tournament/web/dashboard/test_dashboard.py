@@ -117,7 +117,7 @@ def test_a_search_stays_within_the_filter_and_finds_inactive_teams(
     staff, bobs_team, make_team, vic
 ):
     def found(**query):
-        page = staff.get("/instructor/teams/", query, follow=True).context["page"]
+        page = staff.get("/instructor/", query).context["page"]
         return [getattr(row, "name", None) or str(row) for row in page]
 
     make_team("Barn Owls")

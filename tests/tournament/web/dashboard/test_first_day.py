@@ -1,8 +1,11 @@
 """Tests for where staff land, and for the checklist of a course without a tournament."""
 
+from functools import partial
+
 import pytest
 
 from tests.tournament.factories import make_tournament
+from tests.tournament.page_forms import save_course_settings
 from tournament.classroom.courses.access import Access
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import Course
@@ -89,9 +92,12 @@ def test_a_sample_team_needs_no_name(staff):
     ],
 )
 def test_each_access_is_stored_and_shown_again(staff, access, stored):
-    for url in (NAME_AND_ACCESS, "/instructor/course/"):
+    for save in (
+        lambda **form: staff.post(NAME_AND_ACCESS, form),
+        partial(save_course_settings, staff),
+    ):
         Course.objects.update(anyone_joins=not stored[0], is_private=not stored[1])
-        staff.post(url, {"name": "AI", "access": access})
+        save(name="AI", access=access)
         assert Course.objects.values_list("anyone_joins", "is_private").get() == stored
     assert staff.get("/instructor/course/").context["form"]["access"].value() == access
     staff.post("/new-course/", {"name": "Next", "access": access, "best": 0})

@@ -205,9 +205,3 @@ def test_the_ticked_layouts_are_the_ones_that_are_played(course, staff):
     for ticked, stored in ((every[:-1], every[:-1]), (every, [])):
         staff.post(PAGE, shown(staff) | {"layouts": ticked})
         assert (game_of(course).layouts, shown(staff)["layouts"]) == (stored, ticked)
-
-
-def test_an_earlier_page_without_a_tick_still_means_all_layouts(course, staff):
-    staff.post(PAGE, shown(staff) | {"layouts": ["meadow"]})
-    staff.post(PAGE, shown(staff) | {"layouts": [], "shown": []})
-    assert game_of(course).layouts == []

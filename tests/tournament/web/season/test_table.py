@@ -159,7 +159,7 @@ def test_only_staff_search_by_student(league, client_of, bob):
 
 def test_the_pages_that_the_table_replaces_lead_to_it(league):
     run = league.play(DAYS[0]).get_absolute_url()
-    for url in (league.base, f"{league.base}results/", f"{league.base}grades/", f"{run}grades/"):
+    for url in (league.base, f"{league.base}grades/", f"{run}grades/"):
         assert 'id="season"' in league.staff.get(url, follow=True).text
     page = league.staff.get(run).text
     assert f"{run}grades/" not in page

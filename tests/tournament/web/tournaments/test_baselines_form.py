@@ -4,14 +4,14 @@ import pytest
 from django.utils import timezone
 
 from tests.tournament.factories import add_agent
-from tests.tournament.simulated_term import DAY, FORM, make_baselines, play_to_completion
+from tests.tournament.simulated_term import DAY, ONCE_FORM, make_baselines, play_to_completion
 from tournament.domain.agents.models import Agent, Team
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Tournament
 from tournament.pipeline.errors import NO_BASELINE
 from tournament.web.tournaments.forms import TournamentForm
 
-DATA = FORM | {"system": "baselines", "rounds": 3}
+DATA = ONCE_FORM | {"system": "baselines", "rounds": 3}
 
 
 def errors(**changes):
@@ -48,10 +48,10 @@ def test_the_preview_reports_a_missing_baseline_until_one_is_added(rivals, clien
 
 @pytest.mark.database
 def test_a_series_keeps_the_format_for_its_runs(clock, rivals, client_of, ada):
-    staff, data = client_of(ada), DATA | {"last_day": "2026-10-24"}
-    assert NO_BASELINE in staff.post("/series/new/", data).text
+    staff, data = client_of(ada), DATA | {"repeat": "weekly", "last_day": "2026-10-24"}
+    assert NO_BASELINE in staff.post("/tournaments/new/", data).text
     make_baselines(1)
-    staff.post("/series/new/", data)
+    staff.post("/tournaments/new/", data)
     clock.shift(DAY)
     play_to_completion()
     run = Tournament.objects.get()

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.tournament.knockouts import qualifier
-from tests.tournament.simulated_term import FORM, make_baselines
+from tests.tournament.simulated_term import ONCE_FORM, make_baselines
 from tests.tournament.web.api.clients import API, api_client
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
@@ -23,7 +23,7 @@ def staff(clock, rivals, client_of, ada):
 def graded():
     """Return the fields of a new tournament with marks for beating a baseline."""
     (baseline,) = make_baselines(1)
-    return FORM | {"graded": "on", f"marks-threshold_{baseline.pk}": 100}
+    return ONCE_FORM | {"graded": "on", f"marks-threshold_{baseline.pk}": 100}
 
 
 def post(user, path, **body):
@@ -33,7 +33,7 @@ def post(user, path, **body):
 @pytest.mark.parametrize("top", ["", 8])
 def test_the_form_and_the_draft_name_the_results_that_seeds_leave_out(staff, rivals, top):
     qualifier(rivals, shown_until=HIDDEN)
-    fields = FORM | KNOCKOUT | {"name": "Final", "top": top}
+    fields = ONCE_FORM | KNOCKOUT | {"name": "Final", "top": top}
     preview = staff.post("/tournaments/new/", fields | {"preview": "1"})
     notes = preview.context["form"].seeding_notes
     assert len(notes) == 2
@@ -66,14 +66,17 @@ def test_an_edit_cannot_remove_a_baseline_that_earns_marks(staff, graded, settin
     staff.post("/tournaments/new/", graded | REPEATS)
     staff.post("/tournaments/new/", graded | {"name": "Cup"})
     for source in (Series.objects.get(), *Tournament.objects.all()):
-        url, fields = f"{source.get_absolute_url()}edit/", FORM | REPEATS | {"name": source.name}
+        url, fields = (
+            f"{source.get_absolute_url()}edit/",
+            ONCE_FORM | REPEATS | {"name": source.name},
+        )
         assert staff.post(url, fields | settings).status_code == 422
         assert staff.post(url, fields).status_code == 302
 
 
 def test_the_api_refuses_baseline_marks_for_a_knockout(staff, ada):
     (baseline,) = make_baselines(1)
-    staff.post("/tournaments/new/", FORM | KNOCKOUT)
+    staff.post("/tournaments/new/", ONCE_FORM | KNOCKOUT)
     path = "/tournaments/nightly/gradings"
     for marks in ({"thresholds": {baseline.slug: 50}}, {"baselines_beaten": 50}):
         assert post(ada, path, marks=marks, baselines=[baseline.slug]).status_code == 422

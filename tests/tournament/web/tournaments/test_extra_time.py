@@ -20,13 +20,12 @@ def staff(clock, rivals, client_of, ada):
 
 @pytest.fixture
 def series(staff):
-    staff.post("/series/new/", FORM | {"last_day": "2026-10-30"})
+    staff.post("/tournaments/new/", FORM | {"last_day": "2026-10-30"})
     return Series.objects.get()
 
 
 def give(staff, series, team, **changes):
-    """Post the form of the tab that a league had in earlier releases."""
-    url, run = f"{series.get_absolute_url()}teams/", series.nights.get()
+    url, run = "/instructor/extensions/", series.nights.get()
     form = {"team": team.pk, "tournament": f"{series.pk}/{run.night}", "hours": 24, "reason": "Ill"}
     return staff.post(url, form | changes, follow=True)
 

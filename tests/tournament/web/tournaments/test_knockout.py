@@ -10,7 +10,7 @@ import pytest
 from tests.tournament.built_once import built_once
 from tests.tournament.factories import make_teams
 from tests.tournament.knockouts import job_between, play_knockout, qualifier, started_knockout
-from tests.tournament.simulated_term import FORM
+from tests.tournament.simulated_term import ONCE_FORM
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.static_report.reports import broken_links, store_replays
 from tournament.domain.agents.models import Team
@@ -51,7 +51,7 @@ def test_the_form_creates_a_draft_that_shows_its_seeds_and_rule(staff, rivals):
     source = qualifier(teams)
     knockout = {"system": "knockout", "seeded_from": source.slug, "top": "2", "rounds": 5}
     knockout |= {"field": "chosen", "teams": [team.pk for team in teams]}
-    page = staff.post("/tournaments/new/", FORM | knockout, follow=True).text
+    page = staff.post("/tournaments/new/", ONCE_FORM | knockout, follow=True).text
     assert re.findall(r"Seed (\d)</span> <a[^>]*>([^<]+)", page) == [
         ("1", "Night Owls"),
         ("2", "Early Birds"),
@@ -61,7 +61,7 @@ def test_the_form_creates_a_draft_that_shows_its_seeds_and_rule(staff, rivals):
 
 
 def test_the_form_ignores_the_hidden_fields_of_a_knockout(staff, rivals):
-    staff.post("/tournaments/new/", FORM | {"top": "8", "third_place": "on"})
+    staff.post("/tournaments/new/", ONCE_FORM | {"top": "8", "third_place": "on"})
     assert Tournament.objects.values_list("top", "third_place").get() == (None, False)
 
 

@@ -234,18 +234,15 @@ def test_a_copy_has_the_late_window_and_only_a_stored_freeze_is_offered(staff):
     assert 'name="freeze"' not in copy.text + staff.get(NEW).text
 
 
-def test_the_pages_of_earlier_releases_redirect(staff):
+def test_urls_without_a_page_of_their_own_redirect(staff):
     create(staff, "league")
     run = Tournament.objects.get()
     series, tournament = run.series.get_absolute_url(), run.get_absolute_url()
     for old, new in {
-        "/series/new/": f"{NEW}?preset=league",
         f"{series}edit/": f"{series}settings/",
         f"{tournament}edit/": f"{tournament}settings/",
         f"{tournament}extensions/": f"{tournament}teams/",
-        f"{series}teams/": "/instructor/?show=extended",
         f"{series}season/{run.night}/": f"{series}season/",
-        f"{series}results/": f"{series}season/",
         "/instructor/extensions/": "/instructor/?show=extended",
     }.items():
         assert staff.get(old)["Location"] == new

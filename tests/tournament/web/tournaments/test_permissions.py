@@ -77,20 +77,16 @@ WALK = [
     ),
     *(Endpoint(path, allow(I), "post") for path in INSTRUCTOR_ACTIONS),
     *(Endpoint(f"{TOURNAMENT}{page}/", allow(I)) for page in ("settings", "extensions", "grades")),
-    *(
-        Endpoint(f"{TOURNAMENT}{act}/", allow(I), "post")
-        for act in ("results", "extensions/1/withdraw")
-    ),
-    *(Endpoint(f"/series/{page}/", allow(I)) for page in ("new", "{series}/edit")),
+    Endpoint(f"{TOURNAMENT}results/", allow(I), "post"),
+    Endpoint(f"{SERIES}edit/", allow(I)),
     *(Endpoint(SERIES + page, allow(*Audience)) for page in ("season/", CELL)),
     Endpoint(SERIES + CELL, allow(I), "post"),
     *(Endpoint(f"{SERIES}season/2027-01-01/", allow(I), method) for method in ("get", "post")),
-    *(Endpoint(SERIES + page, allow(T, I)) for page in ("", "results/")),
+    Endpoint(SERIES, allow(T, I)),
     Endpoint(f"{SERIES}settings/", allow(I)),
     *(
-        Endpoint(f"{source}{page}/", allow(I), method)
-        for source in (TOURNAMENT, SERIES)
-        for page in ("teams", "release")
+        Endpoint(page, allow(I), method)
+        for page in (f"{TOURNAMENT}teams/", f"{TOURNAMENT}release/", f"{SERIES}release/")
         for method in ("get", "post")
     ),
     *(Endpoint(f"{TOURNAMENT}delete/", allow(I), method) for method in ("get", "post")),

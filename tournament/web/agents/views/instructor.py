@@ -1,11 +1,9 @@
-"""Staff views that export a course's teams, and that redirect the team list's former URL."""
+"""The staff's export of a course's teams."""
 
 from __future__ import annotations
 
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest
 from django.http.response import HttpResponseBase
-from django.shortcuts import redirect
-from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
@@ -14,12 +12,6 @@ from tournament.domain.permissions import Resource
 from tournament.results.exports.tables import CONTENT_TYPES, write_course_people
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
-
-
-@requires(Resource.STAFF)
-@require_safe
-def teams(request: HttpRequest) -> HttpResponse:
-    return redirect(reverse("agents:instructor", query=request.GET))
 
 
 @requires(Resource.STAFF)

@@ -1,7 +1,7 @@
-"""A signed hidden field that says for whom, and on which page, a form was shown.
+"""A signed hidden field that says for whom, on which page and by which release a form was shown.
 
-`{% csrf_token %}` is redefined to add it, so no form can lack it. A post without the field, from a
-script or from a page of an earlier release, acts on the state that it finds.
+`{% csrf_token %}` is redefined to add it, so no form can lack it. A script's post without the field
+acts on the state that it finds.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from django.http import HttpRequest
 from django.template.defaulttags import CsrfTokenNode
 from django.utils.html import format_html
 
+from tournament import __version__
 from tournament.web.common.browser_data import account_tag
 from tournament.web.common.current_course import current_access
 
@@ -30,6 +31,7 @@ class Origin(NamedTuple):
     team: int | None
     page: str
     versions: dict[str, str]
+    release: str = ""
 
     def signed(self) -> str:
         return signing.Signer(salt=FIELD).sign_object(self)
@@ -71,7 +73,7 @@ def _current(request: HttpRequest) -> Origin:
     shown = versions.of_page(request, page)
     if posted and "preview" in request.POST:  # The form still has the values that it began with.
         shown |= posted.versions
-    return Origin(account_tag(request), access.course.pk, access.team, page, shown)
+    return Origin(account_tag(request), access.course.pk, access.team, page, shown, __version__)
 
 
 def _page(request: HttpRequest) -> str:

@@ -67,12 +67,20 @@ class Form:
         """Return False if the post had more fields, such as added rows or a later step's."""
         return values.keys() <= {one.get("name") for one in self._controls}
 
-    def fill(self, values: Values, *, keeps_version: bool, conflict: list[str] | None) -> None:
+    def fill(
+        self,
+        values: Values,
+        *,
+        has_all_fields: bool,
+        keeps_version: bool,
+        conflict: list[str] | None,
+    ) -> None:
         """Fill in the fields, and unfold the form.
 
         Hidden fields describe what the page shows now. With `keeps_version`, the posted version
         stays, so that the view still notices an edit conflict. After a `conflict`, a field that
         the user left alone is not filled, and the others also show the page's own value.
+        Without `has_all_fields`, a box that was not posted stays as the page shows it.
         """
         left = {name: list(given) for name, given in values.items()}
         fields = [
@@ -80,6 +88,7 @@ class Form:
             for one in self._controls
             if one.tag != "button" and one.get("type") not in _NOT_TYPED
             if "disabled" not in one.attrib
+            if has_all_fields or one.name in values
             if digest(one.name, values.get(one.name, ())) not in (conflict or ())
         ]
         for field in fields:

@@ -20,6 +20,7 @@ from django.middleware.csrf import get_token
 from django.template.loader import render_to_string
 from django.urls import Resolver404, resolve
 
+from tournament import __version__
 from tournament.domain.permissions import course_access
 from tournament.web.common.browser_data import account_tag
 from tournament.web.common.course_prefix import is_course_view
@@ -95,6 +96,7 @@ def _posted(request: HttpRequest) -> dict[str, Any]:
         "values": {name: one for name, one in request.POST.lists() if not SECRET.search(name)},
         "files": {name: [one.name for one in files] for name, files in request.FILES.lists()},
         "account": origin.account if origin else account_tag(request),
+        "release": origin.release if origin else __version__,
         "unsent": vars(request).get("_unsent"),
     }
 
@@ -171,14 +173,16 @@ def _bring_back(request: HttpRequest, response: HttpResponse) -> None:
     page = FormPage(response.text, request.path)
     unsent = Unsent(*posted["unsent"]) if posted["unsent"] else None
     form = page.find(posted["action"], posted["values"])
+    is_current = posted.get("release") == __version__
     if form:
         form.fill(
             posted["values"],
+            has_all_fields=is_current,
             keeps_version=bool(unsent),
             conflict=unsent.conflict if unsent else None,
         )
         form.ask_for_files(posted["files"])
-    if unsent and unsent.origin and not (form and form.holds(posted["values"])):
+    if is_current and unsent and unsent.origin and not (form and form.holds(posted["values"])):
         fields = {"csrfmiddlewaretoken": [get_token(request)], FIELD: [unsent.origin]}
         can_repeat = posted["values"] and not posted["files"]
         notice = _notice(posted, again=fields | posted["values"] if can_repeat else None)

@@ -1,4 +1,4 @@
-"""Middleware that ties a post to the course, account, team and data that its page showed.
+"""Middleware that ties a post to the release, course, account, team and data of its page.
 
 It must come before `CourseMiddleware`, because it decides the course of a URL that names none.
 """
@@ -13,6 +13,7 @@ from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.views.csrf import csrf_failure
 
+from tournament import __version__
 from tournament.core.digests import repr_digest
 from tournament.domain.agents.models import Team
 from tournament.domain.permissions import course_access
@@ -31,6 +32,7 @@ from .refusals import Unsent, mark_unsent, return_url
 _SENT = "last_sent_form"
 _NOTHING = "Nothing was changed, because"
 EXPIRED = f"{_NOTHING} this form had expired. Check it, and send it again."
+UPGRADED = f"{_NOTHING} the site was upgraded after you opened that page."
 
 
 class StaleFormMiddleware:
@@ -50,11 +52,36 @@ class StaleFormMiddleware:
             origin = read_origin(request)
         except BadSignature:
             return _refuse(request, f"{_NOTHING} this form has expired. Reload its page.")
+        if refusal := _refusal_of_other_release(request, origin):
+            return refusal
         if origin and (refusal := _refusal_if_stale(request, origin)):
             return refusal
         if error := unexplained_size_error(request):
             return _refuse(request, error, origin)
         return None
+
+
+def _refusal_of_other_release(request: HttpRequest, origin: Origin | None) -> HttpResponse | None:
+    """Refuse a form that may lack today's fields, because a missing box would count as unticked.
+
+    A browser's form without an origin is older than that field. Signing out always works.
+    """
+    found = request.resolver_match
+    if found and found.url_name == "sign_out":
+        return None
+    if origin is None:
+        is_page = "text/html" in request.headers.get("Accept", "")
+        is_old = is_page and "csrfmiddlewaretoken" in request.POST
+        return _refuse(request, f"{UPGRADED} Go back, and reload it.") if is_old else None
+    if origin.release == __version__:
+        return None
+    if refusal := _refusal_of_other_account(request, origin):
+        return refusal
+    version = origin.versions.get(found.view_name if found else "")
+    mark_unsent(request, Unsent(conflict=version.partition(":")[2].split() if version else None))
+    if _is_from_script(request):
+        return _refuse(request, f"{UPGRADED} Reload it.")
+    return _refuse(request, f"{UPGRADED} Check the form, and send it again.", origin)
 
 
 def _refusal_if_stale(request: HttpRequest, origin: Origin) -> HttpResponse | None:

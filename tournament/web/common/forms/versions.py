@@ -157,9 +157,7 @@ WATCHED = {
     "tournaments:edit": _TOURNAMENT._replace(form=_draft_form),
     "tournaments:results": _TOURNAMENT,
     "tournaments:delete": Watch(("tournaments:delete",), "the tournament's state", _state),
-    "tournaments:participants": Watch(
-        ("tournaments:teams", "tournaments:extensions"), "the teams' members", _participants
-    ),
+    "tournaments:participants": Watch(("tournaments:teams",), "the teams' members", _participants),
     "series:edit": Watch(("series:settings",), _SETTINGS, _series, form=_series_form),
     **dict.fromkeys(("agents:rename", "agents:merge", "agents:ranking"), _TEAM),
     **dict.fromkeys(("course:role", "course:move", "course:remove"), _PERSON),

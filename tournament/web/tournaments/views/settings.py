@@ -19,7 +19,6 @@ from tournament.pipeline import controls
 from tournament.pipeline.errors import NotADraft
 from tournament.pipeline.planning.drafts import update_draft
 from tournament.pipeline.planning.setting_choices import stored_settings
-from tournament.web.common import earlier_posts
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.common.flash_messages import flash_result, validated_data
@@ -30,7 +29,7 @@ from tournament.web.tournaments.form_summary import form_summary
 from tournament.web.tournaments.forms import TournamentForm
 from tournament.web.tournaments.frame import render_tab
 from tournament.web.tournaments.imported_tournament import recall
-from tournament.web.tournaments.new_tournament import REPEATS, NewTournament
+from tournament.web.tournaments.new_tournament import NewTournament
 from tournament.web.tournaments.preset_switch import FROM, switched
 from tournament.web.tournaments.presets import OFFERED, PRESETS
 from tournament.web.tournaments.release_fields import VisibilityForm
@@ -39,14 +38,9 @@ from tournament.web.tournaments.settings_cards import DetailsCard, ManageCard, S
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def create(request: SignedInRequest, *, repeats: bool = False) -> HttpResponse:
-    """Create a tournament from `?preset=KEY`, the settings of `?like=SLUG` or an imported file.
-
-    `repeats` is true for the URL at which earlier releases created a series.
-    """
+def create(request: SignedInRequest) -> HttpResponse:
+    """Create a tournament from `?preset=KEY`, the settings of `?like=SLUG` or an imported file."""
     data: QueryDict | None = request.POST.copy() if request.method == "POST" else None
-    if data is not None and repeats:
-        earlier_posts.new_series(data, REPEATS)
     key = request.GET.get("preset", "")
     key = key if key in PRESETS else next(iter(PRESETS))
     preset, copied = PRESETS[key], _copied_settings(request)

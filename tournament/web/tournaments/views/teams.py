@@ -5,9 +5,9 @@ from __future__ import annotations
 from django.core.paginator import Paginator
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import HttpResponse
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import redirect
 from django.urls import reverse
-from django.views.decorators.http import require_http_methods, require_POST
+from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.core.database.folding import Folded
 from tournament.domain.agents.models import Team
@@ -15,9 +15,7 @@ from tournament.domain.agents.selectors import teams_matching
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import STARTED_STATES
-from tournament.pipeline.planning import extensions
 from tournament.web.common.access import SignedInRequest, requires
-from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.tournament_lookups import get_tournament
 from tournament.web.extensions.forms import ExtraTimeForm
 from tournament.web.extensions.granting import grant, has_published_code
@@ -31,18 +29,13 @@ PER_PAGE = 20
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def of_tournament(request: SignedInRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    if request.method != "POST" and request.path.endswith("/extensions/"):
-        return redirect("tournaments:teams", slug)
-    return _tab(request, tournament)
+    return _tab(request, get_tournament(request, slug))
 
 
-@require_POST
+@require_safe
 @requires(Resource.MANAGE)
-def revoke(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
-    extension = get_object_or_404(get_tournament(request, slug).extensions, pk=number)
-    with flash_result(request, "Extra time revoked."):
-        extensions.revoke(extension=extension, actor=request.user)
+def from_notification(request: SignedInRequest, slug: str) -> HttpResponse:
+    """Redirect from the URL that notifications had, which remains in sent emails."""
     return redirect("tournaments:teams", slug)
 
 
