@@ -53,6 +53,7 @@ def _quick_tests(clone: Path) -> float:
     pytest = str(Path(sys.executable).with_name("pytest"))
     with tempfile.TemporaryDirectory(dir=_python(clone, "tests.memory_folder")) as folder:
         os.chmod(folder, 0o755)
+        # `--workers` is an option of the release's own pytest plugin.
         options = ["-q", "-m", _QUICK, "--workers", str(usable_cpus() + 1)]
         return _seconds(clone, [pytest, *options], TMPDIR=folder)
 

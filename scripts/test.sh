@@ -40,7 +40,7 @@ affected() {
     [ "$files" ] || return 0
     echo "== tests of other changed files"
     # shellcheck disable=SC2086 # one word for each file
-    $bin/pytest -q --workers "$(nproc)" -m "$quick" $files || [ $? = 5 ]
+    $bin/pytest -q -n "$(nproc)" --dist worksteal -m "$quick" $files || [ $? = 5 ]
 }
 everything() {
     set -- lint quick slow nightly journey external numpy mariadb
