@@ -1,8 +1,7 @@
 """Script that raises every pinned package to its newest patch release.
 
 Run `make pins`, then `make test`; `git diff` shows what changed. The sandbox's packages are never
-raised, because every match result depends on them. Nor is gunicorn, because the site relies on
-its internals.
+raised, because every match result depends on them.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 FILES = [*sorted(ROOT.glob("requirements*.txt")), ROOT / "constraints.txt"]
-UPGRADED_BY_HAND = {"wasmtime", "componentize-py", "gunicorn"}
+UPGRADED_BY_HAND = {"wasmtime", "componentize-py"}
 PIN = re.compile(
     r"^(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE
 )

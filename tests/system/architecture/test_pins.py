@@ -24,7 +24,7 @@ def test_only_patch_releases_are_allowed_and_sandbox_pins_never_change():
     assert not allows("Django", "5.2.19", "5.3")
     assert allows("pycparser", "3.12", "3.12.1")
     assert not allows("wasmtime", "50.0.1", "50.0.2")
-    assert not allows("gunicorn", "27.0.1", "27.0.2")
+    assert allows("gunicorn", "27.0.1", "27.0.2")
 
 
 def test_an_upgraded_pin_keeps_its_comment_aligned():

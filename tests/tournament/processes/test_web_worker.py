@@ -22,9 +22,11 @@ pytestmark = pytest.mark.xdist_group("web_worker")
 CONTENT = random.Random(1).randbytes(8_000_000)  # more than the kernel buffers
 APPLICATION = """
 import functools, os, pathlib, tempfile
+from django.utils import timezone
 from gunicorn import util
 from gunicorn.workers import gthread
 from tournament.core.cpu_affinity import core_count
+from tournament.core.http.arrival_time import uncapped_arrival_time
 
 # Any wait for a client now lasts until the test fails.
 util.close_graceful = functools.partial(util.close_graceful, timeout=3600)
@@ -39,6 +41,10 @@ def application(environ, start_response):
     if kind == "count":
         start_response("200 OK", [])
         return [b"%d" % core_count()]
+    if kind == "arrival":
+        entered = timezone.now()
+        start_response("200 OK", [])
+        return [b"earlier" if uncapped_arrival_time() < entered else b"unknown"]
     if kind == "cores":
         start_response("200 OK", [])
         return [b"%d" % len(os.sched_getaffinity(0))]
@@ -149,6 +155,10 @@ def test_static_files_wait_neither_for_pages_nor_for_unfinished_requests(port):
             client = stack.enter_context(connect(port))
             client.sendall(f"GET /static/note HTTP/1.1\r\n{headers}".encode())
         assert answer(port, "GET", "/static/note") == b"small"
+
+
+def test_a_request_has_its_arrival_time_before_the_application_runs(port):
+    assert answer(port, "POST", "/arrival") == b"earlier"
 
 
 def test_pages_stay_on_one_core_and_posts_may_use_all(port):
