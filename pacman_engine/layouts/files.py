@@ -1,4 +1,4 @@
-"""Reading layouts from users' files and form fields, whatever their encoding.
+"""Reading layouts from users' files and form fields.
 
 This module only decodes and normalises the text, which `Layout.parse` then interprets. Layouts in
 replays and job specs are already canonical and do not need this step.
@@ -6,12 +6,12 @@ replays and job specs are already canonical and do not need this step.
 
 from __future__ import annotations
 
-import codecs
 import re
 import unicodedata
 from pathlib import Path
 
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
+from pacman_engine.text_decoding import NotUnicode, decode_text
 
 MAX_BYTES = 10 * MAX_SIDE**2
 TOO_LARGE = (
@@ -21,12 +21,7 @@ TOO_LARGE = (
 _EXTRA_STARTS = re.compile("[5-9]")
 """Start positions for more than four agents, which the original contest reads as empty cells."""
 _MEANINGLESS = re.compile(r"[^%.oO1-4PG \r\n]")
-_FALLBACK_ENCODING = "cp1252"
-"""Encoding for files that are not valid Unicode.
-
-Layouts are ASCII, except for typographic spaces and dots inserted by an editor.
-"""
-_UTF16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+_NOT_TEXT = "A layout must be plain text. Save it as a .txt or .lay file, in the UTF-8 encoding."
 
 
 def read_layout_file(path: Path, name: str = "") -> Layout:
@@ -56,31 +51,16 @@ def read_like_original(data: bytes) -> tuple[Layout, list[str]]:
 def layout_text(data: bytes | str) -> str:
     """Decode a layout and replace typographic characters with their plain equivalents.
 
-    Raises `LayoutError` if the data is too large or is not text.
+    Raises `LayoutError` if the data is too large or is not Unicode text.
     """
     if len(data) > MAX_BYTES:
         raise LayoutError(TOO_LARGE)
-    text = data if isinstance(data, str) else _decode(data)
+    try:
+        text = data if isinstance(data, str) else decode_text(data)
+    except NotUnicode as error:
+        raise LayoutError(_NOT_TEXT) from error
     # NFKC turns a no-break space into a space and an ellipsis into three dots.
     text = unicodedata.normalize("NFKC", text.removeprefix("\ufeff"))
     if "\0" in text or text.startswith("PK\3\4"):
-        raise LayoutError("A layout must be plain text. Save it as a .txt or .lay file.")
+        raise LayoutError(_NOT_TEXT)
     return text
-
-
-def _decode(data: bytes) -> str:
-    try:
-        return data.decode("utf-16" if data.startswith(_UTF16) else _guess_encoding(data))
-    except UnicodeDecodeError:
-        return data.decode(_FALLBACK_ENCODING, errors="replace")
-
-
-def _guess_encoding(data: bytes) -> str:
-    """Guess the encoding of a layout file that has no byte-order mark.
-
-    Layouts consist of ASCII characters, and UTF-16 pads each of those with a zero byte. A zero in
-    the first two bytes therefore indicates UTF-16.
-    """
-    if data[1:2] == b"\0":
-        return "utf-16-le"
-    return "utf-16-be" if data[:1] == b"\0" else "utf-8"

@@ -32,6 +32,7 @@ from pacman_engine.rules import (
 )
 from pacman_engine.state import AGENTS, State
 from pacman_engine.teams.faults import Fault, FaultKind, Side, score_after_faults
+from pacman_engine.text_decoding import NotUnicode, decode_text
 
 CLASSIC_VARIANTS = frozenset({"classic", "unimelb"})
 MAX_BYTES = 64_000_000
@@ -91,14 +92,14 @@ def _read(path: Path) -> Iterator[Document]:
             data = file.read(MAX_BYTES)
         if data[:2] == b"\x1f\x8b":
             data = zlib.decompressobj(wbits=31).decompress(data, MAX_BYTES)
-        text = data.decode()
+        text = decode_text(data)
         is_list = text.lstrip().startswith("[")
         for document in json.loads(text) if is_list else map(json.loads, text.splitlines()):
             if isinstance(document, dict):
                 yield document
     except OSError as error:
         raise ConformError(f"{path} cannot be read: {error.strerror}.") from error
-    except (ValueError, gzip.BadGzipFile, zlib.error, RecursionError) as error:
+    except (NotUnicode, ValueError, gzip.BadGzipFile, zlib.error, RecursionError) as error:
         raise ConformError(f"{path} is not a JSON Lines file, either plain or gzipped.") from error
 
 

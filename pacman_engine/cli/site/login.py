@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import codecs
 import getpass
 import socket
 import sys
@@ -39,6 +38,7 @@ from pacman_engine.client.lookups import matching
 from pacman_engine.client.shell import command
 from pacman_engine.client.site_info import Site, discover_site, upgrade_advice
 from pacman_engine.client.site_urls import SiteUrl, is_same_site, parse_url, strip_pasted
+from pacman_engine.text_decoding import decode_text
 
 _ATTEMPTS = 3
 _MAX_INPUT_BYTES = 4_096
@@ -141,8 +141,7 @@ def _read_piped_token(instructions: str) -> str:
 
 
 def _decoded(data: bytes) -> str:
-    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return strip_pasted(data.decode("utf-16" if is_utf16 else "utf-8", "ignore"))
+    return strip_pasted(decode_text(data, errors="ignore"))  # A UTF-16 line ends mid-character.
 
 
 def _prompt_for_token() -> str:

@@ -17,7 +17,12 @@ def test_layout_files_are_read_in_common_encodings(encoding, tmp_path):
     assert read_layout_file(tmp_path / "own.lay") == corridor()
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "cp1252"])
+def test_a_file_that_is_not_unicode_is_rejected_with_the_remedy():
+    with pytest.raises(LayoutError, match="UTF-8"):
+        read_layout(CORRIDOR.replace(" ", "\N{NO-BREAK SPACE}").encode("cp1252"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16"])
 def test_typographic_characters_are_converted_back_to_ascii(encoding):
     nice = CORRIDOR.replace(" ", "\N{NO-BREAK SPACE}")
     assert read_layout(nice.encode(encoding)) == corridor()

@@ -258,6 +258,21 @@ def test_the_layout_preview_updates_while_editing(open_page: OpenPage):
     expect(preview.locator(".layout-unknown")).to_be_visible()
 
 
+def test_one_click_chooses_the_encoding_of_a_roster(open_page: OpenPage):
+    page = open_page("ada", width=360)
+    visit(page, "/instructor/people/import/")
+    text = "Last name;First name;Email\r\nNúñez;Inés;ines@uni.example\r\n"
+    file = {"name": "class.csv", "mimeType": "", "buffer": text.encode("cp1252")}
+    page.locator("main input[type=file]").set_input_files(file)
+    page.get_by_role("button", name="Continue").click()
+    western = page.get_by_role("button", name="Núñez").first
+    expect(western).to_be_visible()
+    content_width, viewport_width = page.evaluate(OVERFLOW)
+    assert content_width <= viewport_width
+    western.click()
+    expect(page.get_by_role("rowheader")).to_have_text("Núñez")
+
+
 def test_a_dropped_roster_is_previewed_and_follows_the_column_choices(open_page: OpenPage):
     page = open_page("ada", width=360)
     visit(page, "/instructor/people/import/")

@@ -18,7 +18,7 @@ FILE_SETTINGS = SETTING_OPTIONS | {"late_hours": SETTINGS["late_hours"]}
 _RUN_SWITCHES = ("skip_late", "gifs", "dry_run", "check_only", "json", "traceback")
 RUN_ONLY = (
     *("submissions", "out", "private", "references", "starter_code", "exclude", "main", "seed"),
-    *("workers", "interface", "broker", "sandbox", "team_names", *_RUN_SWITCHES),
+    *("workers", "interface", "broker", "sandbox", "team_names", "encoding", *_RUN_SWITCHES),
 )
 SITE_ONLY = ("late_hours",)
 KEYS = {*FILE_SETTINGS, *RUN_ONLY, "baselines", "library"}

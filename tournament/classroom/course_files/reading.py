@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from pacman_engine.agents import team_names
+from pacman_engine.text_decoding import decode_text
 from tournament.classroom.marks.document import (
     DocumentError,
     hyphenated,
@@ -92,13 +93,13 @@ def built_in_team(text: str) -> str | None:
     return next((name for name in team_names() if name_key(name) == name_key(text)), None)
 
 
-def decode(data: bytes) -> str:
+def decode(data: bytes, encoding: str = "") -> str:
+    """Return a course file's text. Raises DocumentError, or NotUnicode if it needs `encoding`."""
     if len(data) > MAX_BYTES:
         raise DocumentError(TOO_LARGE)
-    try:
-        return data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig")
-    except UnicodeDecodeError as error:
-        raise DocumentError("The file cannot be read. Save it as UTF-8.") from error
+    if "\0" in decode_text(data, errors="replace"):
+        raise DocumentError("The file is not text. Save it as plain text in UTF-8.")
+    return decode_text(data, encoding)
 
 
 def read_course_file(text: str, *, for_site: bool = False) -> CourseFile:

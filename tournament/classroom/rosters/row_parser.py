@@ -18,6 +18,7 @@ from tournament.classroom.tables.identifiers import (
     without_leading_zeros,
 )
 from tournament.classroom.tables.import_questions import Questions
+from tournament.classroom.tables.lost_letters import LOST_LETTERS, has_lost_letters
 from tournament.classroom.tables.multi_person_rows import (
     Person,
     members_by_line,
@@ -238,14 +239,16 @@ def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
 
 def _warnings(line: Line, team: TeamCell) -> list[str]:
     found = [team.note] if team.note else []
+    if "?" in line.name or has_lost_letters(f"{line.team} {line.section}"):
+        found.append(LOST_LETTERS)
     if DATE.fullmatch(line.team):
         found.append("a spreadsheet program seems to have turned the team name into a date")
     for text in dict.fromkeys([line.first_name, line.last_name, line.team]):
         if _FORMULA.fullmatch(text):
             found.append(f"“{text}” looks like a formula, not a name; it is imported as text")
-        elif text != line.team and re.fullmatch(r"[\d\W]+|\S+@\S+", text):
+        elif text != line.team and "?" not in text and re.fullmatch(r"[\d\W]+|\S+@\S+", text):
             found.append("the name looks like a number or an email address; check the columns")
-    return found
+    return list(dict.fromkeys(found))
 
 
 def _names(line: Line, cells: dict[Meaning, str]) -> tuple[str, str]:

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from pacman_engine.teams.upload.junk import is_attachment
 from pacman_engine.teams.upload.unzip import Limits
 from tournament.classroom.submission_downloads.code_files import REPLACED, CodeFiles, read_code
+from tournament.classroom.submission_downloads.decoding import check_decoded
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.formats import teams
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
@@ -44,13 +45,18 @@ class Solution(NamedTuple):
 class ReferenceReader:
     """Finds reference solutions in `path`, and reports relative paths. Raises DownloadError."""
 
-    def __init__(self, path: Path, exclude: Sequence[Path], limits: DownloadLimits) -> None:
+    def __init__(
+        self, path: Path, exclude: Sequence[Path], limits: DownloadLimits, encoding: str = ""
+    ) -> None:
         self._path, self._unpacked = path, Usage(limits)
-        self._discovery = Discovery(Usage(limits), Limits().upload_bytes, newest_only=False)
+        self._discovery = Discovery(
+            Usage(limits), Limits().upload_bytes, newest_only=False, encoding=encoding
+        )
         self._root = list_path(path, exclude, self._discovery)
         self._left_out: dict[str, str] = {}
 
     def solutions(self) -> Iterator[Solution]:
+        """Yield the solutions. Afterwards, raise NotUnicode if their names need an encoding."""
         for count, submission in enumerate(self._discovery.search(self._root), 1):
             check_count(count, self._path, self._unpacked.limits)
             self._left_out |= {one.path: REPLACED for one in submission.superseded}
@@ -58,6 +64,7 @@ class ReferenceReader:
                 self._left_out[submission.path] = submission.problem
             elif solution := self._read(submission):
                 yield solution
+        check_decoded(self._discovery.decoders)
         self._left_out |= {one.path: _UNCLAIMED for one in self._discovery.leftovers.skipped}
 
     def left_out(self) -> list[tuple[str, str]]:

@@ -77,12 +77,13 @@ class SolutionZip:
             return dict(json.loads(archive.read(_INDEX)))
 
 
-def pack_solutions(path: Path, exclude: Sequence[Path] = ()) -> Packed:
+def pack_solutions(path: Path, exclude: Sequence[Path] = (), encoding: str = "") -> Packed:
     """Pack the reference solutions in a file or folder into a zip. Raises DownloadError.
 
-    Every format of a submission import is accepted. Identical solutions are kept once.
+    Every format of a submission import is accepted. Identical solutions are kept once. Raises
+    NotUnicode if names are neither Unicode nor in `encoding`.
     """
-    reader = ReferenceReader(path, exclude, DownloadLimits(submissions=MAX_SOLUTIONS))
+    reader = ReferenceReader(path, exclude, DownloadLimits(submissions=MAX_SOLUTIONS), encoding)
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
         try:

@@ -53,10 +53,12 @@ def unmark_starter_code(*, course: Course, key: str) -> None:
     StarterCode.objects.filter(course=lock(course), key=key).delete()
 
 
-def add_zip(*, course: Course, filename: str, chunks: Iterable[bytes], by: User) -> Packed:
-    """Store the solutions in an upload. Raises DownloadError, Refusal or OSError."""
+def add_zip(
+    *, course: Course, filename: str, chunks: Iterable[bytes], by: User, encoding: str = ""
+) -> Packed:
+    """Store the solutions in an upload. Raises DownloadError, NotUnicode, Refusal or OSError."""
     with staging.READ_LOCK, staging.temporary_copy(course, filename, chunks) as path:
-        packed = pack_solutions(path)
+        packed = pack_solutions(path, encoding=encoding)
     with transaction.atomic():
         row = _with_space(lock(course))
         if same := _with_same_code(row, packed):

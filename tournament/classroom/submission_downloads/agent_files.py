@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Sequence
 
@@ -11,6 +10,7 @@ from pacman_engine.teams.upload.file_selection import FileReferences
 from pacman_engine.teams.upload.import_graph import imported_files
 from pacman_engine.teams.upload.main_file import FRAMEWORK, choose_main_file
 from pacman_engine.teams.upload.unzip import Limits, Member
+from pacman_engine.text_decoding import decode_text
 from tournament.classroom.submission_downloads.tree import DownloadFile, peek
 
 _MAIN_NAME = re.compile(r"my_?team\.pyw?(\.txt)?", re.IGNORECASE)
@@ -26,9 +26,8 @@ def is_main_name(path: str) -> bool:
 
 def is_agent(source: bytes) -> bool:
     """Return True if Python source code, in any common encoding, defines a team."""
-    plain = source.removeprefix(codecs.BOM_UTF16_LE).removeprefix(codecs.BOM_UTF16_BE)
     try:
-        choose_main_file({"agent.py": plain.replace(b"\0", b"")})
+        choose_main_file({"agent.py": decode_text(source, errors="replace").encode()})
     except ArchiveError:
         return False
     return True

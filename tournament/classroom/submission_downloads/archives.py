@@ -18,9 +18,8 @@ from typing import IO, cast
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.unzip import link_error
-from pacman_engine.teams.upload.zip_encoding import decode_names
 from tournament.classroom.submission_downloads.contents import DownloadError
-from tournament.classroom.submission_downloads.disk import decoded
+from tournament.classroom.submission_downloads.decoding import DownloadDecoder
 from tournament.classroom.submission_downloads.limits import Usage, too_many_entries
 from tournament.classroom.submission_downloads.tree import Entry, special_file_error
 
@@ -65,7 +64,7 @@ def open_archive(file: Entry, usage: Usage, max_file: int) -> Iterator[Entry]:
     count in a zip, because they are never unpacked. Raises `DownloadError` if the archive is
     unreadable, unsupported or beyond a limit.
     """
-    root = Entry(file.name, file.parent)
+    root = Entry(file.name, file.parent, own_decoder=DownloadDecoder(file.decoder.encoding))
     with ExitStack() as stack:
         try:
             stream = _seekable(file, stack, usage)
@@ -136,7 +135,7 @@ def _list_zip(
     files = [info for info in infos if info.file_size]
     if files and all(info.flag_bits & 1 for info in files):
         raise DownloadError(f"{path} needs a password. Extract it and use the folder.")
-    for name, info in zip(decode_names(infos), infos, strict=True):
+    for name, info in zip(root.decoder.zip_paths(infos), infos, strict=True):
         file = None
         if not name.endswith(("/", "\\")):
             fault = _zip_fault(name, info, usage.limits.ratio, max_file)
@@ -167,7 +166,7 @@ def _list_tar(root: Entry, stream: IO[bytes], stack: ExitStack, usage: Usage, pa
         for info in archive:
             usage.add(path, 1, max(info.size, 0) + info.offset_data - info.offset)
             usage.check_ratio(path, packed)
-            name, file = decoded(info.name), None
+            name, file = root.decoder.path(info.name.encode(errors="surrogateescape")), None
             if info.isreg() and (source := archive.extractfile(info)):
                 file = Entry("", size=info.size, open=partial(_part, copy, copy.tell(), info.size))
                 _copy(source, copy)

@@ -11,6 +11,7 @@ from pacman_engine.teams.upload.junk import is_attachment
 from tournament.classroom.submission_downloads.accounting import Leftovers
 from tournament.classroom.submission_downloads.agent_files import SharedFiles, is_main_name
 from tournament.classroom.submission_downloads.archives import open_archive
+from tournament.classroom.submission_downloads.decoding import DownloadDecoder
 from tournament.classroom.submission_downloads.formats import PLATFORMS, teams
 from tournament.classroom.submission_downloads.limits import Usage
 from tournament.classroom.submission_downloads.shapes import (
@@ -47,6 +48,9 @@ class Discovery:
     A submission's files can be read only until the next submission is requested, because a nested
     archive is closed after its last submission. Without `newest_only`, entries whose names differ
     only in a timestamp are separate submissions.
+
+    Names that are not Unicode are read in `encoding`. `decoders` belong to the folders and archives
+    that were searched, and not to those that are passed on as one team's upload.
     """
 
     usage: Usage
@@ -55,6 +59,8 @@ class Discovery:
     warnings: list[str] = field(default_factory=list)
     leftovers: Leftovers = field(default_factory=Leftovers)
     newest_only: bool = True
+    encoding: str = ""
+    decoders: list[DownloadDecoder] = field(default_factory=list)
 
     def search(self, entry: Entry, depth: int = 0) -> Iterator[Submission]:
         """Yield the submissions in a folder, archive or file. `depth` counts enclosing archives."""
@@ -67,6 +73,7 @@ class Discovery:
             usage = Usage(self.usage.limits)
             with open_archive(entry, usage, self.max_file) as root:
                 self.usage.add(root.path, usage.entries, usage.size)
+                self.decoders.append(root.decoder)
                 found = self._folder(root, self._shapes(depth + 1), depth + 1, entry)
                 yield from self.leftovers.reconcile(root, found)
             entry.is_searched = True
@@ -90,6 +97,8 @@ class Discovery:
         agents = shapes.agents_in(folder)
         if _is_one_team(folder, agents, shapes):
             is_small = archive is not None and archive.size <= self.max_file
+            if is_small:
+                self.decoders.remove(folder.decoder)
             team = self._team(_naming_entry(folder), archive if archive and is_small else folder)
             is_plain = all(shapes.of(agent) is Shape.TEAM for agent in agents)
             yield team if is_plain and len(without_versions(agents)) < 2 else _with_doubt(team)

@@ -11,6 +11,7 @@ from typing import IO
 
 from pacman_engine.teams.upload.junk import is_junk_folder
 from pacman_engine.teams.upload.unzip import link_error
+from tournament.classroom.submission_downloads.decoding import DownloadDecoder
 from tournament.classroom.submission_downloads.limits import Usage
 from tournament.classroom.submission_downloads.tree import (
     Entry,
@@ -21,13 +22,15 @@ from tournament.classroom.submission_downloads.tree import (
 _SAFE_FLAGS = getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
 
 
-def list_folder(folder: Path, excluded: Collection[Path], usage: Usage, max_file: int) -> Entry:
+def list_folder(
+    folder: Path, excluded: Collection[Path], usage: Usage, max_file: int, decoder: DownloadDecoder
+) -> Entry:
     """Return the tree under `folder`. All paths must be resolved.
 
     Files larger than `max_file` do not count towards the total size, because no team can use them.
     Raises `OSError` if `folder` itself is unreadable.
     """
-    root = Entry(decoded(folder.name))
+    root = Entry(name_of(folder, decoder), own_decoder=decoder)
     depth = usage.limits.folder_depth
     ignored = {str(path) for path in excluded}
     waiting = [(str(folder), "")]
@@ -43,7 +46,7 @@ def list_folder(folder: Path, excluded: Collection[Path], usage: Usage, max_file
         root.add(prefix, None, depth)
         names = {item.name for item in items}
         for item in (item for item in items if item.path not in ignored):
-            path = prefix + decoded(item.name)
+            path = prefix + decoder.path(os.fsencode(item.name))
             if not item.is_dir(follow_symlinks=False):
                 file = _file(item, path)
                 usage.add(root.path, size=file.size if file.size <= max_file else 0)
@@ -55,13 +58,11 @@ def list_folder(folder: Path, excluded: Collection[Path], usage: Usage, max_file
     return root
 
 
-def decoded(name: str) -> str:
-    """Decode a file name as UTF-8, or else as code page 437, the default encoding in zips."""
-    raw = os.fsencode(name)
-    try:
-        return raw.decode()
-    except UnicodeDecodeError:
-        return raw.decode("cp437")
+def name_of(path: Path, decoder: DownloadDecoder) -> str:
+    """Return the name of a path that the user gave. A team may be named after it."""
+    name = decoder.path(os.fsencode(path.name))
+    decoder.require(name)
+    return name
 
 
 def open_file(path: str | Path) -> IO[bytes]:

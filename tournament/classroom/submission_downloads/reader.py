@@ -22,6 +22,7 @@ from tournament.classroom.submission_downloads.contents import (
     DownloadError,
     TooManySubmissions,
 )
+from tournament.classroom.submission_downloads.decoding import DownloadDecoder, check_decoded
 from tournament.classroom.submission_downloads.discovery import Discovery
 from tournament.classroom.submission_downloads.limits import DownloadLimits, Usage
 from tournament.classroom.submission_downloads.main_files import is_starter, other_agents
@@ -49,6 +50,7 @@ def read_downloads(
     save: Callable[[bytes], object] | None = None,
     limits: Limits | None = None,
     download_limits: DownloadLimits | None = None,
+    encoding: str = "",
 ) -> Download:
     """Return the teams in `paths` and `baselines`, and the submissions that cannot play.
 
@@ -58,9 +60,11 @@ def read_downloads(
     not caught. `limits` apply to each submission.
 
     Raises `DownloadError` if a path is unreadable, contains no submissions or exceeds a limit.
+    Raises `NotUnicode` if names or receipts are neither Unicode nor in `encoding`.
     """
     limits = limits or Limits()
-    discovery = Discovery(Usage(download_limits or DownloadLimits()), limits.upload_bytes)
+    usage = Usage(download_limits or DownloadLimits())
+    discovery = Discovery(usage, limits.upload_bytes, encoding=encoding)
     given = {_resolved(path): False for path in paths} | {_resolved(p): True for p in baselines}
     # A path inside another one is read once, in its own role.
     excluded = [*given, *exclude]
@@ -69,9 +73,12 @@ def read_downloads(
         before = len(outcomes)
         for submission in discovery.search(list_path(path, excluded, discovery)):
             check_count(len(outcomes) + 1, path, discovery.usage.limits)
+            if any(decoder.needs_encoding for decoder in discovery.decoders):
+                continue  # The search goes on only to find all the names to ask about.
             marked = replace(submission, baseline=True) if is_baseline else submission
             outcome = _read(marked, (mains or {}).get(marked.path, ""), limits, save)
             outcomes.append(replace(outcome, engine=_engine(marked, limits)))
+        check_decoded(discovery.decoders)
         if len(outcomes) == before and not any(path in other.parents for other in given):
             raise DownloadError(
                 f"{_shown(path)} contains no submissions. Use a download from a learning "
@@ -81,7 +88,7 @@ def read_downloads(
 
 
 def _shown(path: Path) -> str:
-    return printable(disk.decoded(path.name or str(path)))
+    return printable(path.name or str(path))
 
 
 def _resolved(path: Path) -> Path:
@@ -95,20 +102,22 @@ def _resolved(path: Path) -> Path:
 
 def list_path(path: Path, exclude: Collection[Path], discovery: Discovery) -> Entry:
     """Return a file or folder as a tree, without the paths in `exclude`. Raises DownloadError."""
-    path = _resolved(path)
+    path, decoder = _resolved(path), DownloadDecoder(discovery.encoding)
+    discovery.decoders.append(decoder)
     try:
         status = path.stat()
         if stat.S_ISDIR(status.st_mode):
             excluded = {Path(os.path.realpath(one)) for one in exclude}
-            return disk.list_folder(path, excluded, discovery.usage, discovery.max_file)
+            return disk.list_folder(path, excluded, discovery.usage, discovery.max_file, decoder)
         if not stat.S_ISREG(status.st_mode):
             raise DownloadError(f"{_shown(path)} is not a regular file or a folder.")
         disk.open_file(path).close()
     except OSError as error:
         raise DownloadError(f"{_shown(path)} cannot be read: {error.strerror}.") from error
-    file = Entry(disk.decoded(path.name), size=status.st_size, open=partial(disk.open_file, path))
+    name, opener = disk.name_of(path, decoder), partial(disk.open_file, path)
+    file = Entry(name, size=status.st_size, open=opener, own_decoder=decoder)
     if file.is_source:  # The folder's name is used if the file is called myTeam.py.
-        file.parent = Entry(disk.decoded(path.parent.name))
+        file.parent = Entry(disk.name_of(path.parent, decoder))
     return file
 
 

@@ -9,9 +9,10 @@ from dataclasses import dataclass, field
 from typing import IO
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
-from pacman_engine.teams.upload.junk import is_junk_folder, without_junk
+from pacman_engine.teams.upload.junk import is_attachment, is_junk_folder, without_junk
 from pacman_engine.teams.upload.safe_paths import path_traversal_error
 from pacman_engine.teams.upload.unzip import Member
+from tournament.classroom.submission_downloads.decoding import DownloadDecoder
 
 ARCHIVE_SUFFIX = re.compile(r"\.(zip|tgz|tar|tar(-[\w-]+)?\.gz)$", re.IGNORECASE)
 UNSUPPORTED_ARCHIVE_SUFFIX = re.compile(r"\.(rar|7z|tar\.(bz2|xz|zst))$", re.IGNORECASE)
@@ -33,6 +34,7 @@ class Entry:
     """A file or folder. Only a file has `open`, or a `fault` that says why it cannot be read.
 
     `is_searched` is True for an archive that has already been searched for submissions.
+    `own_decoder` is set at the top of a download, and at the top of each archive in it.
     """
 
     name: str
@@ -42,7 +44,13 @@ class Entry:
     fault: ArchiveError | None = None
     is_repository: bool = False
     is_searched: bool = False
+    own_decoder: DownloadDecoder | None = field(default=None, repr=False)
     _children: dict[str, Entry] | None = field(default=None, repr=False)
+
+    @property
+    def decoder(self) -> DownloadDecoder:
+        """The decoder of the download or archive that contains the entry."""
+        return self.own_decoder or (self.parent.decoder if self.parent else DownloadDecoder())
 
     @property
     def is_folder(self) -> bool:
@@ -110,6 +118,7 @@ class Entry:
             if is_junk_folder(name, ()):
                 return None
             children[f"{name}/"] = Entry(name, self)
+            self.decoder.require(name)
         return children[f"{name}/"]
 
     def _add_file(self, name: str, file: Entry) -> None:
@@ -120,6 +129,8 @@ class Entry:
         if without_junk([name]):
             file.name, file.parent = name, self
             children[name] = file
+            if not name.isascii() and (file.is_archive or not is_attachment(name)):
+                self.decoder.require(name)
 
     def read(self) -> bytes:
         """Return a file's contents. The caller must check `size` first."""

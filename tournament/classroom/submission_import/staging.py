@@ -87,13 +87,18 @@ class StagedDownload:
         _delete(self.folder)
 
 
-def stage(course: Course, filename: str, chunks: Iterable[bytes]) -> StagedDownload:
-    """Read an uploaded download and keep its teams for review. Raises DownloadError or OSError."""
+def stage(
+    course: Course, filename: str, chunks: Iterable[bytes], encoding: str = ""
+) -> StagedDownload:
+    """Read an uploaded download and keep its teams for review.
+
+    Raises DownloadError or OSError, or NotUnicode if the download needs an `encoding`.
+    """
     delete_expired()
-    folder, filename = _folder_of(course.pk) / secrets.token_hex(16), display_filename(filename)
+    folder, filename = folder_of(course.pk) / secrets.token_hex(16), display_filename(filename)
     folder.mkdir(mode=0o700, parents=True)
     try:
-        download = with_group_keys(_read(course, folder, filename, chunks), course)
+        download = with_group_keys(_read(course, folder, filename, chunks, encoding), course)
         reports = {
             one.key: first_report(replace(read_archive(folder / one.sha256), remarks=one.remarks))
             for one in download.teams
@@ -108,7 +113,7 @@ def stage(course: Course, filename: str, chunks: Iterable[bytes]) -> StagedDownl
 
 def load(course: Course, token: str) -> StagedDownload | None:
     """Return the course's unconfirmed download with this token, or None if it does not exist."""
-    folder = _folder_of(course.pk) / token
+    folder = folder_of(course.pk) / token
     if not _TOKEN.fullmatch(token) or _is_expired(folder):
         return None
     try:
@@ -130,7 +135,7 @@ def load(course: Course, token: str) -> StagedDownload | None:
 
 
 def unconfirmed(course: Course) -> list[StagedDownload]:
-    found = (load(course, folder.name) for folder in _folder_of(course.pk).glob("*"))
+    found = (load(course, folder.name) for folder in folder_of(course.pk).glob("*"))
     return sorted(filter(None, found), key=lambda one: one.filename)
 
 
@@ -146,10 +151,10 @@ def _delete(folder: Path) -> None:
 
 
 def discard_all(course: int) -> None:
-    _delete(_folder_of(course))
+    _delete(folder_of(course))
 
 
-def _folder_of(course: int) -> Path:
+def folder_of(course: int) -> Path:
     return Path(settings.VAR, "imports", str(course))
 
 
@@ -163,22 +168,23 @@ def _is_expired(folder: Path) -> bool:
 @contextmanager
 def temporary_copy(course: Course, filename: str, chunks: Iterable[bytes]) -> Iterator[Path]:
     """Put an upload on disk under its own name, which the reader uses in its messages."""
-    _folder_of(course.pk).mkdir(mode=0o700, parents=True, exist_ok=True)
+    folder_of(course.pk).mkdir(mode=0o700, parents=True, exist_ok=True)
     name = display_filename(filename)[-_MAX_NAME_LENGTH:].lstrip(".") or "download"
-    with TemporaryDirectory(dir=_folder_of(course.pk), ignore_cleanup_errors=True) as temporary:
+    with TemporaryDirectory(dir=folder_of(course.pk), ignore_cleanup_errors=True) as temporary:
         with Path(temporary, name).open("wb") as file:
             file.writelines(chunks)
         yield Path(temporary, name)
 
 
-def _read(course: Course, folder: Path, filename: str, chunks: Iterable[bytes]) -> Download:
+def _read(
+    course: Course, folder: Path, filename: str, chunks: Iterable[bytes], encoding: str
+) -> Download:
     def save(data: bytes) -> None:
         (folder / hashlib.sha256(data).hexdigest()).write_bytes(data)
 
     with temporary_copy(course, filename, chunks) as path:
-        return read_downloads(
-            [path], save=save, limits=Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
-        )
+        limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
+        return read_downloads([path], save=save, limits=limits, encoding=encoding)
 
 
 def _found_team(fields: dict[str, Any]) -> FoundTeam:

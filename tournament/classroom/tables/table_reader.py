@@ -1,11 +1,10 @@
 """Reading an uploaded file or pasted text into a table of cells.
 
-The file type, encoding, separator and header row are detected from the content, not the name.
+The file type, separator and header row are detected from the content, not the name.
 """
 
 from __future__ import annotations
 
-import codecs
 import csv
 import io
 import json
@@ -14,10 +13,11 @@ import subprocess
 import sys
 import unicodedata
 from collections import Counter
-from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import islice
 from typing import NamedTuple
+
+from pacman_engine.text_decoding import NotUnicode, decode_text
 
 from . import xlsx_reader
 from .heading_phrases import TEAM_WORDS, parse_heading
@@ -26,18 +26,6 @@ from .recipient_lists import EMAIL_ADDRESS, parse_recipients, team_lines
 
 MAX_LINES, MAX_BYTES, MAX_UNRECOGNISED_COLUMNS = 5_000, 4_000_000, 30
 MAX_ADDRESSES, MAX_WIDTH = 20_000, 1_000
-ENCODINGS = {
-    "cp1252": "Western European",
-    "cp1250": "Central European",
-    "cp1251": "Cyrillic",
-    "cp1253": "Greek",
-    "cp1254": "Turkish",
-    "cp1256": "Arabic, Persian",
-    "mac_roman": "Macintosh",
-    "cp850": "MS-DOS",
-    "gb18030": "Chinese",
-    "cp932": "Japanese",
-}
 TOO_LARGE = f"The list is larger than {MAX_BYTES // 10**6} MB. Remove any unneeded columns."
 _TOO_LONG = f"The list has more than {MAX_LINES} lines. Split it and import each part in turn."
 _NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
@@ -49,16 +37,9 @@ _TOO_MANY_CELLS = (
 )
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 _SAMPLE_LINES = 50  # number of lines examined to detect the format
-_BYTE_ORDER_MARKS = {
-    codecs.BOM_UTF32_LE: "utf-32",
-    codecs.BOM_UTF32_BE: "utf-32",
-    codecs.BOM_UTF16_LE: "utf-16",
-    codecs.BOM_UTF16_BE: "utf-16",
-}
 _INVISIBLE_CHARACTERS = re.compile(
     "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
 )
-_GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
 EMPTY_MARKS = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 SPREADSHEET_ERROR = re.compile(
     r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|CALC|ERROR|BEZUG|WERT|ZAHL)!|#NAME\?|#N/A|#NV|Err:\d{3}"
@@ -104,7 +85,7 @@ def is_workbook(data: bytes) -> bool:
 def read_file(data: bytes, encoding: str = "") -> Table:
     """Parse an uploaded text file or workbook into a table, or raise Unreadable.
 
-    `encoding` is used only for text that is not Unicode, and is guessed if empty.
+    Text that is not Unicode is read in `encoding`. Without one, this raises NotUnicode.
     """
     if is_workbook(data):
         return _workbook_table(data)
@@ -124,29 +105,33 @@ def read_text(text: str) -> Table:
 def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
     """Return all rows of a text file or workbook, and notes for the user on how it was read.
 
-    Raises Unreadable if the file is too large or is not a table.
+    Raises Unreadable if the file is too large or is not a table, and NotUnicode like
+    `read_file`.
     """
     if len(data) > MAX_BYTES:
         raise Unreadable(TOO_LARGE)
     if is_workbook(data):
         sheets, name, count = _parse_workbook(data)
         return sheets[name], _unread_sheets([name], count)
-    with suppress(UnicodeDecodeError):
-        return _parse_text(data.decode(_unicode_encoding(data))), []
-    encoding = encoding or max(ENCODINGS, key=lambda name: _encoding_score(data[:20_000], name))
-    note = (
-        f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
-        " a different file encoding."
-    )
-    return _parse_text(data.decode(encoding, "replace")), [note]
+    try:
+        return _parse_text(decode_text(data, encoding)), []
+    except NotUnicode:
+        _table_text(decode_text(data, errors="replace"))  # No encoding would help with a PDF.
+        raise
 
 
-def _parse_text(text: str) -> Rows:
+def _table_text(text: str) -> str:
+    """Return the text without padding, or raise Unreadable if it is another kind of document."""
     text = text.lstrip("\ufeff").rstrip("\0\x1a")
     if text.count("\0") > 2 or text.lstrip().lower().startswith(
         ("%pdf", "<?xml", "<!doc", "<html", "<table")
     ):
         raise Unreadable(_NO_TABLE)
+    return text
+
+
+def _parse_text(text: str) -> Rows:
+    text = _table_text(text)
     if teams := team_lines(text, MAX_LINES):
         return [(0, ["Team", "Email"]), *teams]
     if listed := parse_recipients(text, MAX_LINES):
@@ -156,20 +141,6 @@ def _parse_text(text: str) -> Rows:
     if line := _unclosed_quote(text, separator, 2 * MAX_LINES):
         raise Unreadable(f"Line {line} has an unclosed quotation mark.")
     return rows
-
-
-def _unicode_encoding(data: bytes) -> str:
-    marked = next((name for mark, name in _BYTE_ORDER_MARKS.items() if data.startswith(mark)), "")
-    unmarked = "utf-16-le" if data[1:4:2] == b"\0\0" else "utf-16-be"
-    return marked or (unmarked if data[:4].count(0) == 2 else "utf-8")
-
-
-def _encoding_score(data: bytes, encoding: str) -> tuple[int, bool]:
-    text = data.decode(encoding, "replace")
-    return _table_score(_rows(*_detect_separator(text), _SAMPLE_LINES))[0], encoding in (
-        "cp1252",
-        "cp1250",
-    ) and not _GARBLED_LETTERS.search(text)
 
 
 def _workbook_table(data: bytes) -> Table:

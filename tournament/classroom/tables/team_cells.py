@@ -18,6 +18,7 @@ from tournament.domain.agents.models import MAX_TEAM_NAME
 from .heading_phrases import SECTION_WORDS, TEAM_WORDS
 from .headings import IDENTIFYING, Meaning, is_total, normalise, normalised_words
 from .import_questions import Questions, examples, field_name
+from .lost_letters import LOST_LETTERS, has_lost_letters
 from .roles import is_exclusion
 from .table_reader import Table
 
@@ -271,6 +272,8 @@ def _clear_placeholders(cells: list[TeamCell], questions: Questions) -> None:
             is_team[name] = not is_placeholder(name) and _confirm_team(cell.team, sizes, questions)
         if not is_team[name]:
             cell.note = f"“{cell.team}” is taken to mean no team" if normalise(name) else ""
+            if has_lost_letters(name):
+                cell.note = LOST_LETTERS
             cell.team = ""
 
 

@@ -15,8 +15,9 @@ from pacman_engine.layouts.files import MAX_BYTES, TOO_LARGE, read_like_original
 from pacman_engine.layouts.flaws import find_flaws
 from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.junk import without_junk
+from pacman_engine.teams.upload.name_decoding import NameDecoder
 from pacman_engine.teams.upload.unzip import Limits, Member, members
-from pacman_engine.teams.upload.zip_encoding import decode_names
+from pacman_engine.text_decoding import NotUnicode
 from tournament.core.plurals import listed
 from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import AnyCourse
@@ -50,13 +51,23 @@ def is_layout_file(name: str) -> bool:
     return name.lower().endswith(".lay")
 
 
-def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCourse) -> Batch:
-    """Add the playable layouts in `files`, which are layout files or zip files of `.lay` files."""
+def add_layouts(
+    files: Iterable[Member], *, actor: User | None, course: AnyCourse, encoding: str = ""
+) -> Batch:
+    """Add the playable layouts in `files`, which are layout files or zip files of `.lay` files.
+
+    Raises NotUnicode, and adds nothing, if the name of a layout in a zip needs an `encoding`.
+    """
     batch = Batch()
     known = {one: one.name for one in offered_layouts(retired=True, course=course)}
     skipped: dict[str, list[str]] = defaultdict(list)
     remarked: dict[str, list[str]] = defaultdict(list)
-    for number, file in enumerate(_unpacked(files, batch.notes)):
+    decoder = NameDecoder(encoding)
+    unpacked = list(_unpacked(files, decoder, batch.notes))
+    names = (PurePosixPath(file.path).name for file in unpacked)
+    if undecoded := [decoder.undecoded[name] for name in names if name in decoder.undecoded]:
+        raise NotUnicode(b"\n".join(undecoded), is_file_names=True)
+    for number, file in enumerate(unpacked):
         if number == MAX_LAYOUTS:
             batch.notes.append(f"Skipped {file.path} and all later files: the limit is {number}.")
             break
@@ -83,7 +94,7 @@ def add_layouts(files: Iterable[Member], *, actor: User | None, course: AnyCours
     return batch
 
 
-def _unpacked(files: Iterable[Member], notes: list[str]) -> Iterator[Member]:
+def _unpacked(files: Iterable[Member], decoder: NameDecoder, notes: list[str]) -> Iterator[Member]:
     limits = Limits()
     for file in files:
         if not is_zip(file.path):
@@ -92,7 +103,7 @@ def _unpacked(files: Iterable[Member], notes: list[str]) -> Iterator[Member]:
         try:
             if file.size > limits.upload_bytes:
                 raise LayoutError("The zip file is too large.")
-            inner = members(file.read(), limits, decode_names)
+            inner = members(file.read(), limits, decoder.zip_paths)
         except (LayoutError, ArchiveError, OSError) as error:
             notes.append(f"Skipped {file.path}: {_reason(error)}")
             continue

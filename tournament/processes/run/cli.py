@@ -13,9 +13,11 @@ from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
 from django.db import DatabaseError
 
+from pacman_engine.text_decoding import NotUnicode
 from tournament.classroom.marks.doubts import scheme_doubts
 from tournament.classroom.submission_downloads.contents import DownloadError
 from tournament.classroom.submission_downloads.listing import as_json
+from tournament.core.code_pages import request_for_encoding
 from tournament.core.errors import Refusal
 from tournament.processes.run import output
 from tournament.processes.run.advice import rules_notes
@@ -47,7 +49,7 @@ def main(arguments: Sequence[str], *, program: str) -> int:
     except KeyboardInterrupt:
         print(f"\nStopped. {RESUME}", file=sys.stderr)
         return INTERRUPTED
-    except (*_EXPECTED, OSError, DatabaseError) as error:
+    except (*_EXPECTED, NotUnicode, OSError, DatabaseError) as error:
         if "--traceback" in arguments:
             raise
         output.write(f"{program}: {_describe(error)}", file=sys.stderr)
@@ -92,6 +94,8 @@ def _run(options: Options) -> int:
 def _describe(error: Exception) -> str:
     if is_disk_full(error):
         return DISK_FULL
+    if isinstance(error, NotUnicode):
+        return request_for_encoding(error, "--encoding")
     if isinstance(error, OSError):
         subject = f"Cannot use {error.filename}: " if error.filename else ""
         return f"{subject}{error.strerror or error}."

@@ -12,6 +12,7 @@ from typing import Any, NoReturn
 
 from pacman_engine.layout import layout_names
 from pacman_engine.rules import Rules, UnknownRules
+from pacman_engine.text_decoding import NotUnicode
 from tournament.classroom.course_files.keys import LIST_KEYS, PATH_KEYS, SITE_ONLY
 from tournament.classroom.course_files.own_layouts import spelt_as_own
 from tournament.classroom.course_files.reading import (
@@ -23,6 +24,7 @@ from tournament.classroom.course_files.reading import (
     read_course_file,
 )
 from tournament.classroom.marks.document import DocumentError
+from tournament.core.code_pages import code_page, request_for_encoding
 from tournament.core.cpu_affinity import core_count
 from tournament.domain.accounts.personal_names import TeamNames
 from tournament.domain.tournaments.settings_table import (
@@ -67,6 +69,7 @@ class Options:
     main: Sequence[tuple[str, str]] = ()
     skip_late: bool = False
     team_names: str = ""
+    encoding: str = ""
     seed: str = ""
     workers: int = field(default_factory=lambda: min(core_count(), MAX_WORKERS))
     interface: str = INTERFACES[0]
@@ -144,6 +147,8 @@ def _add_file_options(parser: argparse.ArgumentParser) -> None:
     add("--team-names", type=str.lower, choices=list(map(str, TeamNames)),
         help="which names of the download the report shows: only groups', none, or all; also "
         "renames the teams of earlier runs (default for new teams: groups)")  # fmt: skip
+    add("--encoding", type=_encoding, metavar="NAME",
+        help="the code page of names and text that are not Unicode, such as cp850")  # fmt: skip
     add("--gifs", action=argparse.BooleanOptionalAction,
         help="render one GIF per pairing after the standings (default: yes)")  # fmt: skip
     add("--dry-run", action="store_true",
@@ -196,6 +201,13 @@ def _path(text: str) -> Path:
     return Path(os.path.expanduser(text))
 
 
+def _encoding(text: str) -> str:
+    try:
+        return code_page(text)
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(str(error).rstrip(".")) from error
+
+
 def _main(text: str) -> tuple[str, str]:
     team, _, file = (part.strip() for part in text.rpartition("="))
     if not (team and file):
@@ -223,7 +235,7 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
     """
     given = _parse(arguments, program)
     if config := given.pop("config", None):
-        given = _combined(*_read_config(config, program), given)
+        given = _combined(*_read_config(config, program, given.get("encoding", "")), given)
     settings = {one.name: given.pop(key) for key, one in SETTING_OPTIONS.items() if key in given}
     options = Options(**given, settings=_DEFAULTS | settings)
     if not options.submissions:
@@ -266,11 +278,11 @@ def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
     return {name: value for name, value in given.items() if value != []}
 
 
-def _read_config(path: Path, program: str) -> tuple[CourseFile, dict[str, Any]]:
+def _read_config(path: Path, program: str, encoding: str) -> tuple[CourseFile, dict[str, Any]]:
     """Return a TOML file and its options. Its relative paths start at the file's own folder."""
     try:
         with path.open("rb") as opened:
-            file = read_course_file(decode(opened.read(MAX_BYTES + 1)))
+            file = read_course_file(decode(opened.read(MAX_BYTES + 1), encoding))
         folder = path.absolute().parent
         arguments = [
             argument
@@ -281,6 +293,8 @@ def _read_config(path: Path, program: str) -> tuple[CourseFile, dict[str, Any]]:
         return file, _parse(arguments, program)
     except OSError as error:
         raise RunError(f"Cannot read {path}: {error.strerror}.") from error
+    except NotUnicode as error:
+        raise RunError(f"{path}: {request_for_encoding(error, '--encoding')}") from error
     except (DocumentError, RunError) as error:
         raise RunError(f"{path}: {error}") from error
 

@@ -31,7 +31,7 @@ def read_references(options: Options) -> GivenReferences:
         if path in (one.resolve() for one in own):
             raise RunError(f"--references: {path} belongs to this run. Give other people's code.")
         try:
-            packed = pack_solutions(path, exclude=own)
+            packed = pack_solutions(path, exclude=own, encoding=options.encoding)
         except DownloadError as error:
             raise RunError(f"--references: {error}") from error
         sources[number] = _title(path), SolutionZip(None, partial(io.BytesIO, packed.data))

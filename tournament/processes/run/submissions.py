@@ -36,6 +36,7 @@ def read_submissions(options: Options, save: Callable[[bytes], object] | None = 
             read_downloads,
             options.submissions,
             baselines=[_baseline_path(text, Path(folder)) for text in options.baselines],
+            encoding=options.encoding,
             exclude=[
                 options.out.resolve(),
                 options.private_folder,

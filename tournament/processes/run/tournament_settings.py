@@ -51,7 +51,7 @@ def tournament_settings(options: Options) -> dict[str, Any]:
     own = _add_layouts(files, must_all_play=True) if files else []
     if "layouts" in texts:
         others = [one for one in texts["layouts"] if one not in options.own_layouts]
-        texts["layouts"] = [*own, *_layout_names(others)]
+        texts["layouts"] = [*own, *_layout_names(others, options.encoding)]
     choices = SettingChoices(FIRST)
     choices.game = CourseGame(course_id=FIRST)  # The last run's game must not supply defaults.
     try:
@@ -67,7 +67,7 @@ def set_game(settings: Mapping[str, Any], library: Library | None) -> None:
     change_game(FIRST, None, library=library, **{name: settings[name] for name in LABELS})
 
 
-def _layout_names(values: Sequence[str]) -> Iterator[str]:
+def _layout_names(values: Sequence[str], encoding: str) -> Iterator[str]:
     """Yield the name of each layout in the values of `--layouts`, adding files to the course."""
     for value in values:
         parts = [value] if os.path.exists(value) else [part.strip() for part in value.split(",")]
@@ -79,16 +79,18 @@ def _layout_names(values: Sequence[str]) -> Iterator[str]:
             else:
                 paths = _layout_files(text)
                 yield from _add_layouts(
-                    [Member(str(p), p.stat().st_size, p.read_bytes) for p in paths]
+                    [Member(str(p), p.stat().st_size, p.read_bytes) for p in paths], encoding
                 )
 
 
-def _add_layouts(files: list[Member], *, must_all_play: bool = False) -> list[str]:
+def _add_layouts(
+    files: list[Member], encoding: str = "", *, must_all_play: bool = False
+) -> list[str]:
     """Add layout files to the course, and return the layouts' names.
 
     Raises RunError if no file is usable or, with `must_all_play`, if any file is unusable.
     """
-    batch = add_layouts(files, actor=None, course=FIRST)
+    batch = add_layouts(files, actor=None, course=FIRST, encoding=encoding)
     if len(batch.names) < (len(files) if must_all_play else 1):
         others = " The other files cannot be used either." * (
             len(batch.notes) > 1 and not batch.names

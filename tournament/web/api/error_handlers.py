@@ -56,6 +56,16 @@ def _invalid_parameters(request: HttpRequest, error: ValidationError) -> Problem
     )
 
 
+def _http_error(request: HttpRequest, error: HttpError) -> Problem:
+    problem = generic_problem(error.status_code)
+    if isinstance(error.__cause__, UnicodeDecodeError):
+        problem.detail = (
+            "The request body is not UTF-8. Save a roster as “CSV UTF-8”, or send it as `file` "
+            "with its `encoding`."
+        )
+    return problem
+
+
 def _pruned(request: HttpRequest, error: Pruned) -> Problem:
     detail = f"The replay and logs of this match were removed after {error.days} days."
     return Problem(410, "removed", detail)
@@ -64,7 +74,7 @@ def _pruned(request: HttpRequest, error: Pruned) -> Problem:
 _CONVERTERS: dict[type[Exception], Callable[[HttpRequest, Any], Problem]] = {
     Problem: lambda request, error: error,
     ValidationError: _invalid_parameters,
-    HttpError: lambda request, error: generic_problem(error.status_code),
+    HttpError: _http_error,
     SignInNeeded: lambda request, error: token_required(),
     PermissionDenied: lambda request, error: forbidden(request),
     Http404: lambda request, error: Problem(404, "not-found", str(error) or "Not found."),

@@ -14,6 +14,7 @@ from tournament.classroom.grades.manual import services, sheet
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.tables.table_reader import MAX_BYTES
 from tournament.core.errors import Refusal
+from tournament.web.common.encoding_question import chosen_encoding
 from tournament.web.common.number_fields import DecimalField
 
 _EXAMPLE = "kim@uni.example   17.5\nlee@uni.example   EX"
@@ -71,7 +72,8 @@ class ColumnForm(forms.Form):
         try:
             if file:
                 name = self.cleaned_data.get("name", "")
-                self.sheet = sheet.read_file(file.read(MAX_BYTES + 1), name)
+                data = file.read(MAX_BYTES + 1)
+                self.sheet = sheet.read_file(data, name, chosen_encoding(self.data))
                 # A browser forgets the file if the form comes back, so its cells take its place.
                 self.replace("cells", self.sheet.as_text())
                 self.replace("unread", "\n".join([self.sheet.digest, *self.sheet.unread]))

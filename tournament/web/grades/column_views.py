@@ -20,6 +20,7 @@ from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding
 
 from .column_forms import ColumnForm
 from .column_preview import preview_of
@@ -41,6 +42,7 @@ def edit(request: SignedInRequest, pk: int) -> HttpResponse:
     return _column_page(request, grading) if grading.is_manual else redirect("grades:edit", pk)
 
 
+@asks_for_encoding
 def _column_page(request: SignedInRequest, grading: Grading | None) -> HttpResponse:
     form = ColumnForm(request.POST or None, request.FILES or None, grading)
     if grading is None:

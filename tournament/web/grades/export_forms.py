@@ -17,6 +17,7 @@ from tournament.classroom.grades.platform_export.fill import PERCENT
 from tournament.classroom.grades.platform_export.matching import suggest_column
 from tournament.classroom.grades.platform_export.sheet import NEW, Sheet
 from tournament.classroom.tables.table_reader import MAX_BYTES, Unreadable
+from tournament.web.common.encoding_question import chosen_encoding
 from tournament.web.common.number_fields import DecimalField
 
 _SALT = "tournament.grades"
@@ -31,8 +32,9 @@ class UploadForm(forms.Form):
     )
 
     def clean_file(self) -> Sheet:
+        data = self.cleaned_data["file"].read(MAX_BYTES + 1)
         try:
-            return platforms.read_sheet(self.cleaned_data["file"].read(MAX_BYTES + 1))
+            return platforms.read_sheet(data, chosen_encoding(self.data))
         except Unreadable as error:
             raise forms.ValidationError(str(error)) from error
 

@@ -32,6 +32,7 @@ from tournament.domain.permissions import Resource
 from tournament.results.exports import tables
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding
 from tournament.web.common.flash_messages import flash_result, validated_data
 
 from .export_forms import FillForm, TotalFillForm, UploadForm
@@ -110,6 +111,7 @@ def download_gradebook(request: HttpRequest, form: str) -> HttpResponseBase:
     )
 
 
+@asks_for_encoding
 def _fill(
     request: HttpRequest,
     form_class: type[FillForm],

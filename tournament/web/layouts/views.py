@@ -23,6 +23,7 @@ from tournament.domain.layouts.selectors import built_in_layouts, listed_layouts
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.layouts.forms import LayoutForm, batch_files
 from tournament.web.layouts.layout_card import LayoutCard
@@ -56,6 +57,7 @@ def index(request: HttpRequest) -> HttpResponse:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
+@asks_for_encoding
 def add(request: SignedInRequest) -> HttpResponse:
     if request.method != "POST":
         return render(request, "layouts/form.html", {"form": LayoutForm(course=course_of(request))})
@@ -68,7 +70,8 @@ def add(request: SignedInRequest) -> HttpResponse:
 
 
 def _add_batch(request: SignedInRequest, files: list[Member]) -> HttpResponse:
-    batch = add_layouts(files, actor=request.user, course=course_of(request))
+    encoding = chosen_encoding(request.POST)
+    batch = add_layouts(files, actor=request.user, course=course_of(request), encoding=encoding)
     level = messages.SUCCESS if batch.added else messages.ERROR
     messages.add_message(request, level, f"{counted(len(batch.added), 'layout')} added.")
     for note in batch.notes:

@@ -12,6 +12,7 @@ from django.urls import reverse
 
 from pacman_engine.match.text import format_count
 from pacman_engine.teams.library import Library
+from pacman_engine.text_decoding import NotUnicode, decode_text
 from tournament.core.sanitize import plain_text
 
 MAX_SHOWN_BYTES = 300_000
@@ -57,8 +58,8 @@ class FileText:
     @cached_property
     def _text(self) -> str | None:
         try:
-            return None if b"\0" in self.data else self.data.decode("utf-8-sig")
-        except UnicodeDecodeError:
+            return None if b"\0" in self.data else decode_text(self.data)
+        except NotUnicode:
             return None
 
     @property

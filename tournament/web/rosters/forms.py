@@ -26,7 +26,6 @@ from tournament.classroom.tables.identifiers import extract_email
 from tournament.classroom.tables.import_questions import Questions
 from tournament.classroom.tables.platform_files import reject_wrong_export
 from tournament.classroom.tables.table_reader import (
-    ENCODINGS,
     MAX_BYTES,
     TOO_LARGE,
     Table,
@@ -35,12 +34,16 @@ from tournament.classroom.tables.table_reader import (
     read_text,
 )
 from tournament.domain.courses.models import Course
+from tournament.web.common.encoding_question import chosen_encoding
 
 _SALT = "tournament.rosters"
 
 
 class RosterUploadForm(forms.Form):
-    """A roster as a file or pasted text. `cleaned_data["table"]` is the parsed table."""
+    """A roster as a file or pasted text. `cleaned_data["table"]` is the parsed table.
+
+    Validation raises NotUnicode if the file needs an encoding.
+    """
 
     file = forms.FileField(
         label="Drop a file here or choose one", required=False, allow_empty_file=True
@@ -52,11 +55,6 @@ class RosterUploadForm(forms.Form):
         strip=False,
         widget=forms.Textarea(attrs={"rows": 6, "wrap": "off", "spellcheck": "false"}),
     )
-    encoding = forms.ChoiceField(
-        label="File encoding",
-        required=False,
-        choices=[("", "Detect automatically"), *ENCODINGS.items()],
-    )
 
     def __init__(self, *args: Any, upload_too_large: bool = False) -> None:
         super().__init__(*args)
@@ -67,14 +65,14 @@ class RosterUploadForm(forms.Form):
         if self._upload_too_large:
             megabytes = min(MAX_BYTES, settings.UPLOAD_MAX_BYTES) / 10**6
             raise ValidationError(f"The file is too large. The limit is {megabytes:g} MB.")
-        file, text, encoding = (self.cleaned_data.get(name) or "" for name in self.fields)
+        file, text = (self.cleaned_data.get(name) or "" for name in self.fields)
         if not file and not text:
             raise ValidationError(
                 f"Choose a file or paste a list of at most {MAX_BYTES // 10**6} MB."
             )
         try:
             data = self.cleaned_data["file"].read(MAX_BYTES + 1) if file else b""
-            table = read_file(data, encoding) if file else read_text(text)
+            table = read_file(data, chosen_encoding(self.data)) if file else read_text(text)
             reject_wrong_export(table)
         except Unreadable as error:
             raise ValidationError(str(error)) from error

@@ -18,6 +18,7 @@ from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.learning_platform import get_platform, sections_of
 
@@ -27,6 +28,7 @@ from .review_page import RosterReview
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
+@asks_for_encoding
 def import_page(request: SignedInRequest) -> HttpResponse:
     with suppress(BadSignature):  # no roster has been uploaded yet
         return _review(request, ReviewForm(request.POST))

@@ -28,6 +28,7 @@ from tournament.core.plurals import counted
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.common.upload_handler import upload_limit
 from tournament.web.submission_import.forms import DownloadForm
@@ -52,6 +53,7 @@ def _size_limit(request: HttpRequest) -> int:
 @upload_limit(_size_limit)
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
+@asks_for_encoding
 def references(request: SignedInRequest) -> HttpResponse:
     """List, add and remove reference solutions. `?tournament=SLUG` adds a link back."""
     course, form = course_of(request), DownloadForm()
@@ -101,6 +103,7 @@ def _add_zip(request: SignedInRequest, file: UploadedFile[Any]) -> str:
             course=course_of(request),
             filename=file.name or "",
             chunks=file.chunks(),
+            encoding=chosen_encoding(request.POST),
             by=request.user,
         )
     except (DownloadError, Refusal) as error:

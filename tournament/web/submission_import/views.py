@@ -20,6 +20,7 @@ from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
+from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding
 from tournament.web.common.upload_handler import upload_limit
 
 from .forms import AssignForm, DownloadForm
@@ -39,15 +40,16 @@ def _size_limit(request: HttpRequest) -> int:
 @upload_limit(_size_limit)
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
+@asks_for_encoding
 def upload(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     data = (request.POST, request.FILES) if request.method == "POST" else ()
     form = DownloadForm(*data, was_too_large=getattr(request, "upload_too_large", False))
     if form.is_valid():
-        file = form.cleaned_data["file"]
+        file, encoding = form.cleaned_data["file"], chosen_encoding(request.POST)
         try:
             with staging.READ_LOCK:
-                staged = staging.stage(course, file.name, file.chunks())
+                staged = staging.stage(course, file.name, file.chunks(), encoding)
             return redirect("submission_import:review", staged.token)
         except DownloadError as error:
             form.add_error("file", str(error))

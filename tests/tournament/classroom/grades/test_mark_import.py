@@ -313,3 +313,12 @@ def test_a_script_saves_at_once_only_what_needs_no_review(client_of, ada):
     assert (page.status_code, "Late" in page.text) == (422, True)
     post(staff, url, cells=cells, confirmed=page.context["plan"].digest)
     assert stored() == {"Al": (18, ""), "Bo": (9, "On time")}
+
+
+@pytest.mark.parametrize(
+    ("comment", "is_damaged"),
+    [("?wietna cz???", True), ("Why?? See https://x.example/?page=2", False)],
+)
+def test_lost_letters_are_pointed_out(plan, comment, is_damaged):
+    doubts = plan(f"Email;Report;Comment\n{AL};12;{comment}").doubts
+    assert any("CSV UTF-8" in doubt for doubt in doubts) == is_damaged

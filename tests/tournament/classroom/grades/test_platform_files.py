@@ -9,6 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pacman_engine.text_decoding import NotUnicode
 from tests.tournament.classroom.rosters.import_helpers import SAMPLES
 from tournament.classroom.grades.models import Grade
 from tournament.classroom.grades.platform_export.fill import fill
@@ -43,7 +44,7 @@ def fill_export(data, column=None):
     """Fill the sample `GRADES` into a gradebook export, and return the new file's bytes and the
     matched rows.
     """
-    sheet = read_sheet(data)
+    sheet = read_sheet(data, "cp1252")
     column = column or int(FillForm.of(sheet, "Agent cup").data["column"] or sheet.items[0])
     rows = fill(sheet, column, HUNDRED, GRADES, PEOPLE)
     filled = [(row.cells, row.value, row.reason) for row in rows if row.value is not None]
@@ -150,5 +151,5 @@ def test_an_unrecognised_file_is_rejected_with_the_reason(data, words):
 @given(st.sampled_from(sorted(IMPORTABLE_FILES.iterdir())), st.integers(0, 200), st.integers(1, 90))
 def test_a_damaged_file_is_filled_or_rejected(path, at, length):
     data = path.read_bytes()
-    with suppress(Unreadable):
+    with suppress(Unreadable, NotUnicode):
         assert fill_export(data[:at] + data[at + length :])[0]

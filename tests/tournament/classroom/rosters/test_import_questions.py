@@ -43,7 +43,7 @@ def read(text, answers=None):
     """
     if isinstance(text, str):
         text = text.replace("|", "\n").replace("@", "@x.edu").encode()
-    table, questions = read_file(text), Questions(answers)
+    table, questions = read_file(text, "cp1252"), Questions(answers)
     meanings = guess_meanings(table)
     assert duplicate_meaning(table.header, meanings) is None
     lines = [

@@ -24,8 +24,8 @@ def rows(name):
     return list(csv.DictReader(lines, delimiter="\t", quoting=csv.QUOTE_NONE))
 
 
-def read(data, **more):
-    table = read_file(data.encode() if isinstance(data, str) else data)
+def read(data, encoding="", **more):
+    table = read_file(data.encode() if isinstance(data, str) else data, encoding)
     return [
         line
         for line in read_lines(table, guess_meanings(table), **more)
@@ -55,7 +55,7 @@ def workbook(*sheets):
 def test_sample_platform_exports_are_parsed_as_expected(name):
     found = [
         [name, str(one.line), one.action, *cells(one), "staff" if one.is_staff else "student"]
-        for one in read((SAMPLES / name).read_bytes())
+        for one in read((SAMPLES / name).read_bytes(), "cp1252")
     ]
     expected = [row for row in rows("expected.tsv") if row["file"] == name and row["do"] != "skip"]
     assert expected
@@ -115,10 +115,11 @@ def test_other_roster_formats_are_parsed(text, found):
         ("Имя;Фамилия", "Иван;Юдин", "cp1251"),
     ],
 )
-def test_the_encoding_is_found(header, name, encodings):
+def test_a_file_is_read_in_its_encoding(header, name, encodings):
     for encoding in encodings.split():
         data = f"{header};Mail\r{name};a@x.edu".encode(encoding)
-        assert people(data) == [f"{name.replace(';', '|')}|a@x.edu"], encoding
+        chosen = "" if encoding.startswith("utf") else encoding
+        assert people(data, encoding=chosen) == [f"{name.replace(';', '|')}|a@x.edu"], encoding
 
 
 def test_the_workbook_sheet_that_lists_people_is_chosen():
@@ -193,7 +194,7 @@ PIECES = st.sampled_from([*';,\t\n"<> =', "Name", "Email", "ID", "Team", "a@x.ed
 @given(st.binary() | st.lists(PIECES, max_size=40).map("".join))
 def test_no_input_yields_a_duplicate_or_a_person_without_an_identifier(data):
     with suppress(Unreadable):
-        taken = [one.keys for one in read(data) if one.action == LineAction.IMPORT]
+        taken = [one.keys for one in read(data, "cp850") if one.action == LineAction.IMPORT]
         keys = [key for keys in taken for key in keys]
         assert all(taken)
         assert len(keys) == len(set(keys))

@@ -9,4 +9,6 @@ from tests.tournament.classroom.submission_downloads.downloads import Result, wr
 def read(request, tmp_path):
     """Return a function that reads files as a download, both zipped and unpacked."""
     numbers = itertools.count()
-    return lambda files: Result(write(tmp_path / str(next(numbers)) / request.param, files))
+    return lambda files, **options: Result(
+        write(tmp_path / str(next(numbers)) / request.param, files), **options
+    )

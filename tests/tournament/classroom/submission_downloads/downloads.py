@@ -38,6 +38,16 @@ def zipped(files, method=zipfile.ZIP_DEFLATED):
     return buffer.getvalue()
 
 
+def zipped_in(encoding, files):
+    """Return a zip whose names are in a code page that it does not declare, as on Windows."""
+    stored = [name.encode(encoding) for name in files]
+    markers = [chr(ord("A") + at) * len(name) for at, name in enumerate(stored)]
+    data = zipped(dict(zip(markers, files.values(), strict=True)))
+    for marker, name in zip(markers, stored, strict=True):
+        data = data.replace(marker.encode(), name)
+    return data
+
+
 def tarred(files, mode="w:gz"):
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode=mode) as archive:

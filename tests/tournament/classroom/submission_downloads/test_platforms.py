@@ -4,6 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
+from pacman_engine.text_decoding import NotUnicode
 from tests.tournament.classroom.submission_downloads.downloads import agent, inside, sha, zipped
 
 OLD, NEW = agent("old"), agent("new")
@@ -170,14 +171,16 @@ def test_blackboard_receipt(read, encoding):
         "Name: Inés (Bo) Núñez (bo_l2)\r\nAssignment: Project_3\r\nFiles:\r\n"
         f"\tOriginal filename: q table.txt\r\n\tFilename: {ATTEMPT}_q20table.txt\r\n"
     )
-    result = read(
-        {
-            f"{ATTEMPT}.txt": receipt.encode(encoding),
-            f"{ATTEMPT}_myTeam.py": NEW,
-            f"{ATTEMPT}_q20table.txt": b"1",
-            "Project_3_a_b_attempt_2026-10-05-18-00-41_myTeam.py": OLD,
-        }
-    )
+    files = {
+        f"{ATTEMPT}.txt": receipt.encode(encoding),
+        f"{ATTEMPT}_myTeam.py": NEW,
+        f"{ATTEMPT}_q20table.txt": b"1",
+        "Project_3_a_b_attempt_2026-10-05-18-00-41_myTeam.py": OLD,
+    }
+    if encoding == "cp1252":
+        with pytest.raises(NotUnicode):
+            read(files)
+    result = read(files, encoding="cp1252")
     assert result.names == {"Inés (Bo) Núñez", "a_b"}
     assert result.teams["Inés (Bo) Núñez"].people[0].login == "bo_l2"
     assert set(result.files("Inés (Bo) Núñez")) == {"myTeam.py", "q table.txt"}

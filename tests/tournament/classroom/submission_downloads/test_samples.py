@@ -61,8 +61,8 @@ def matches(team, wanted):
     )
 
 
-def assert_expected(path, sample):
-    listing = json.loads(json.dumps(as_json(Result(path).download)))
+def assert_expected(path, sample, **options):
+    listing = json.loads(json.dumps(as_json(Result(path, **options).download)))
     expected = EXPECTED[sample]
     assert len(listing["teams"]) == len(expected["teams"])
     for wanted in expected["teams"]:
@@ -95,7 +95,7 @@ def test_names_in_an_undeclared_encoding(encoding, tmp_path):
     name = "Inés Núñez".encode(encoding)
     files = renamed(files_of("moodle.zip"), lambda n: n.replace("Inés Núñez", "?" * len(name)))
     (tmp_path / "moodle.zip").write_bytes(zipped(files).replace(b"?" * len(name), name))
-    assert_expected(tmp_path / "moodle.zip", "moodle.zip")
+    assert_expected(tmp_path / "moodle.zip", "moodle.zip", encoding="cp437")
 
 
 def test_folder_of_downloads_gives_all_their_teams():

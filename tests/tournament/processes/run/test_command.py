@@ -17,6 +17,7 @@ from pymw_bridge.interpreter.labels import with_label
 from tests.live_site import ROOT
 from tests.pymw_bridge.celery.brokers import Redis, running
 from tests.subprocesses import Program
+from tests.tournament.classroom.submission_downloads.downloads import agent, zipped_in
 from tests.tournament.processes.run.command import SAMPLES, Workspace
 
 CRASHES_IN_MATCHES = """
@@ -44,6 +45,16 @@ def test_a_dry_run_lists_the_submissions_and_writes_nothing(workspace):
     assert len(found["skipped"]) == 3
     assert "ghostbusters7" in workspace.run("--dry-run", submissions=SAMPLES / "canvas.zip").stdout
     assert not any(workspace.path.iterdir())
+
+
+def test_names_that_are_not_unicode_need_the_encoding_option(workspace, tmp_path):
+    names, path = {"김민준", "이서연"}, tmp_path / "teams.zip"
+    path.write_bytes(zipped_in("cp949", {f"{name}/myTeam.py": agent(name) for name in names}))
+    refused = workspace.run("--dry-run", submissions=path, code=2).stderr
+    assert "--encoding" in refused
+    assert re.search("cp949[^;]*김민준", refused)
+    found = workspace.run("--dry-run", "--json", "--encoding", "cp949", submissions=path).stdout
+    assert {team["name"] for team in json.loads(found)["teams"]} == names
 
 
 def test_the_report_names_its_image_and_a_run_says_when_it_mixes_two(three_teams, tmp_path):

@@ -37,6 +37,18 @@ def settings_of(*arguments):
     return tournament_settings(parse("teams", *arguments))
 
 
+def test_the_encoding_is_an_option_and_a_key_and_applies_to_the_file_itself(tmp_path):
+    path = tmp_path / "run.toml"
+    path.write_text("encoding = 'windows-1250'")
+    assert parse("teams", "--config", path).encoding == "cp1250"
+    path.write_text("name = 'Été'", "cp1252")
+    with pytest.raises(RunError, match="--encoding"):
+        parse("teams", "--config", path)
+    assert parse("teams", "--config", path, "--encoding", "cp1252").settings["name"] == "Été"
+    with pytest.raises(RunError, match="cp1252"):
+        parse("teams", "--encoding", "klingon")
+
+
 def test_the_private_folder_is_beside_the_report(tmp_path):
     assert parse("a.zip", "--out", f"{tmp_path}/cup/").private_folder == tmp_path / "cup-private"
 

@@ -1,5 +1,7 @@
 """Tests that the API alone can run a graded term, and that it refuses bad input like the pages."""
 
+import base64
+
 import pytest
 
 from tests.tournament.factories import add_agent
@@ -199,3 +201,24 @@ def test_an_override_is_not_replaced_by_someone_who_has_not_seen_it(api, bob):
     assert api("put", path, value=13, version=version)["value"] == 13
     api("delete", path)
     assert api("get", f"/gradings/{column}/overrides") == []
+
+
+def test_a_roster_file_that_is_not_unicode_needs_its_encoding(api):
+    url, data = f"{COURSE}/roster/preview", "Name,Email\n김민준,kim@uni.example".encode("cp949")
+    file = base64.b64encode(data).decode()
+    refused = api.send("post", url, file=file)
+    assert invalid_fields(refused) == {"encoding"}
+    assert all(word in refused.json()["detail"] for word in ("CSV UTF-8", "cp949", "김민준"))
+    assert invalid_fields(api.send("post", url, file=file, encoding="rot13")) == {"encoding"}
+    assert invalid_fields(api.send("post", url, file="Name,Email")) == {"file"}
+    digest = api("post", url, file=file, encoding="cp949")["digest"]
+    api("post", f"{COURSE}/roster", file=file, encoding="cp949", digest=digest)
+    assert api("get", f"{COURSE}/people", search="kim@")[0]["full_name"] == "김민준"
+
+
+def test_a_body_that_is_not_unicode_is_explained(api):
+    body = '{"text": "Zoë,zoe@uni.example"}'.encode("cp1252")
+    response = api.client.post(
+        f"{API}{COURSE}/roster/preview", body, content_type="application/json"
+    )
+    assert (response.status_code, "CSV UTF-8" in response.json()["detail"]) == (400, True)

@@ -21,6 +21,7 @@ from tournament.classroom.grades.models import MAX_COMMENT, Grading, Override
 from tournament.classroom.grades.rules import decide
 from tournament.classroom.tables.headings import PERSONAL
 from tournament.classroom.tables.import_questions import Question, Questions
+from tournament.classroom.tables.lost_letters import LOST_LETTERS, has_lost_letters
 from tournament.classroom.tables.table_reader import EMPTY_MARKS, SPREADSHEET_ERROR
 from tournament.core.digests import repr_digest
 from tournament.core.errors import Refusal
@@ -120,6 +121,7 @@ def plan_import(
     layout = layout_of(sheet, finder, grading.name)
     plan = Plan(grading, questions.asked, other_omissions=list(sheet.unread))
     candidates = marks_candidates(layout)
+    plan.doubts += _lost_letters(sheet)
     plan.problems = _layout_problems(layout, candidates)
     if plan.problems or not (columns := choose_columns(layout, candidates, questions)):
         return plan
@@ -137,6 +139,12 @@ def plan_import(
     _compare_with_stored(plan, finder)
     _note_matches_and_rounding(plan, out_of)
     return plan
+
+
+def _lost_letters(sheet: MarksFile) -> list[str]:
+    lines = [str(line) for line, cells in sheet.rows if has_lost_letters(" ".join(cells))]
+    where = f"{'line' if len(lines) == 1 else 'lines'} {listed(lines, 5)}"
+    return [f"In {where}, {LOST_LETTERS}."] if lines else []
 
 
 def _layout_problems(layout: MarksTable, candidates: list[int]) -> list[str]:

@@ -58,14 +58,15 @@ class MarksFile:
         return text.getvalue()
 
 
-def read_file(data: bytes, name: str = "") -> MarksFile:
+def read_file(data: bytes, name: str = "", encoding: str = "") -> MarksFile:
     """Read a text file or a workbook. Raises Refusal if it is not a table.
 
-    `name` is the grading's name, which helps to find a workbook's sheet.
+    `name` is the grading's name, which helps to find a workbook's sheet. Text that is not Unicode
+    is read in `encoding`. Without one, this raises NotUnicode.
     """
     try:
         found, unread = (
-            _workbook_rows(data, name) if is_workbook(data) else (read_rows(data)[0], [])
+            _workbook_rows(data, name) if is_workbook(data) else (read_rows(data, encoding)[0], [])
         )
     except Unreadable as error:
         raise Refusal(str(error)) from error

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 import unicodedata
 from collections import defaultdict
@@ -77,12 +76,7 @@ def submissions(entries: list[Entry], warn: Callable[[str], None]) -> Iterator[S
 
 def _values(receipt: Entry | None) -> list[str]:
     """Return the values of a receipt's `Label: value` lines. The labels depend on the language."""
-    data = peek(receipt) if receipt else b""
-    is_wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    try:
-        text = data.decode("utf-16" if is_wide else "utf-8-sig")
-    except UnicodeDecodeError:
-        text = data.decode("cp1252", "replace")
+    text = receipt.decoder.text(peek(receipt)) if receipt else ""
     lines = unicodedata.normalize("NFC", text).splitlines()
     return [line.partition(":")[2].strip()[:500] for line in lines if ":" in line]
 

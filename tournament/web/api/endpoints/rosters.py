@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import base64
 from typing import Annotated, Any
 
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import HttpRequest
 from ninja import Field, Router, Schema
 from pydantic import Strict
 
+from pacman_engine.text_decoding import NotUnicode
 from tournament.classroom.rosters import services
 from tournament.classroom.rosters.import_plan import Plan, Step
 from tournament.classroom.rosters.row_parser import LineAction
 from tournament.classroom.tables.column_detection import column_warnings
 from tournament.classroom.tables.headings import Meaning
 from tournament.classroom.tables.import_questions import Question
+from tournament.classroom.tables.table_reader import Table
+from tournament.core.code_pages import code_page, request_for_encoding
 from tournament.core.plurals import listed
 from tournament.domain.courses.models import Course
 from tournament.domain.permissions import Resource
@@ -31,7 +36,11 @@ _MeaningName = Annotated[Meaning, Strict(False)]
 
 
 class RosterText(StrictBody):
-    text: str = Field(description="The roster as text, such as the contents of a CSV file.")
+    text: str = Field("", description="The roster as text, such as the contents of a CSV file.")
+    file: str = Field("", description="A CSV file or a workbook in Base64, instead of `text`.")
+    encoding: str = Field(
+        "", description="The code page of a `file` that is not Unicode, such as `cp1252`."
+    )
     columns: list[_MeaningName] | None = Field(
         None, description="The meaning of each column. Empty ignores one. Null detects them."
     )
@@ -113,9 +122,25 @@ def import_roster(request: SignedInRequest, course: str, body: RosterImport) -> 
     return _describe(own, form, plan)
 
 
+def _table(body: RosterText) -> Table:
+    try:
+        data = {"text": body.text, "encoding": body.encoding and code_page(body.encoding)}
+    except ValueError as error:
+        raise invalid(("encoding", str(error))) from error
+    try:
+        content = base64.b64decode("".join(body.file.split()), validate=True)
+    except ValueError as error:
+        raise invalid(("file", "Encode the file in Base64.")) from error
+    files = {"file": SimpleUploadedFile("roster", content)} if content else {}
+    try:
+        table: Table = cleaned_data(RosterUploadForm(data, files))["table"]
+    except NotUnicode as error:
+        raise invalid(("encoding", request_for_encoding(error, "`encoding`"))) from error
+    return table
+
+
 def _review_form(body: RosterText) -> ReviewForm:
-    table = cleaned_data(RosterUploadForm({"text": body.text}))["table"]
-    guessed = ReviewForm.of(table)
+    guessed = ReviewForm.of(_table(body))
     data: Any = guessed.data.copy()  # type: ignore[attr-defined]
     if body.columns is not None:
         if len(body.columns) != len(guessed.names):

@@ -19,9 +19,12 @@ MAX_COLUMNS = 1_000
 _WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 
 
-def read_sheet(data: bytes) -> Sheet:
-    """Parse an uploaded gradebook export. Raises Unreadable if it cannot be filled in."""
-    rows = [row for row in read_rows(data)[0] if "".join(row[1]).strip()]
+def read_sheet(data: bytes, encoding: str = "") -> Sheet:
+    """Parse an uploaded gradebook export. Raises Unreadable if it cannot be filled in.
+
+    Text that is not Unicode is read in `encoding`. Without one, this raises NotUnicode.
+    """
+    rows = [row for row in read_rows(data, encoding)[0] if "".join(row[1]).strip()]
     rows = rows[1:] if rows and rows[0][1][0].startswith("sep=") else rows
     if len(rows) < 2:
         raise Unreadable("This file does not list any students.")
