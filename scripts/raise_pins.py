@@ -14,10 +14,12 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-FILES = [*sorted(ROOT.glob("requirements*.txt")), ROOT / "constraints.txt"]
+FILES = [*sorted(ROOT.glob("requirements*.txt")), ROOT / "constraints.txt", ROOT / "pyproject.toml"]
 UPGRADED_BY_HAND = {"wasmtime", "componentize-py"}
 PIN = re.compile(
-    r"^(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE
+    r'(?:^|(?<=^    "))'  # a line of a requirements file, or an item of a list in pyproject.toml
+    r"(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)",
+    re.MULTILINE,
 )
 
 

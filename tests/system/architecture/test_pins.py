@@ -31,3 +31,9 @@ def test_an_upgraded_pin_keeps_its_comment_aligned():
     text = "# What\nDjango==5.2.9  # the site\nmypy_extensions==1.2.0\nnew-one==1.0\n"
     raised = raise_pins.update_pins(text, {"django": "5.2.20", "mypy-extensions": "1.2.1"})
     assert raised == "# What\nDjango==5.2.20 # the site\nmypy_extensions==1.2.1\nnew-one==1.0\n"
+
+
+def test_the_exact_pins_of_the_package_are_upgraded_and_its_ranges_stay():
+    text = 'site = [\n    "Django~=6.1.0",\n    "gunicorn==27.0.1", # why\n]\n'
+    raised = raise_pins.update_pins(text, {"django": "6.1.2", "gunicorn": "27.0.2"})
+    assert raised == text.replace("27.0.1", "27.0.2")
