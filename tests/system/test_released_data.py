@@ -19,7 +19,7 @@ from tests.system.released.releases import (
     WITH_STUDENTS_FILES,
     open_release,
 )
-from tests.system.released.terminal import offline_match, team_folder
+from tests.system.released.terminal import offline_match, team_folder, trained_match
 
 pytestmark = pytest.mark.stack
 
@@ -47,6 +47,8 @@ def test_students_folders_and_saved_games_still_work(release: str) -> None:
         for name, submitted in expected["folders"].items():
             config = folder / "no-login" if name == "contest" else login
             assert list(team_folder(folder / "students" / name, config, submitted)) == []
+        if "trained" in expected:
+            assert trained_match(folder, expected["trained"])["faults"] == []
 
 
 def test_released_grades_are_unchanged_by_migrating_and_publishing_again() -> None:

@@ -27,6 +27,7 @@ project, and `expected.json` with these keys:
     game              the libraries' URLs, and the URL and the game of `course/course.toml`
     folders           the files that are submitted from each folder in `students/`
     offline_match     a match with the game and the library that are saved in `login-library/`
+    trained           the folder of a team that crashes unless its pickle loads
 
 Older releases lack `private`, `held` and the keys from `after` on. The exit code is 0 if nothing
 differs.
@@ -41,6 +42,7 @@ import json
 import logging
 import lzma
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -78,6 +80,8 @@ from tests.system.released.unfinished_work import resume_everything, resume_work
 from tournament.core.database import json_columns
 
 PASSWORD = "correct horse battery"
+_REMOVED_PAGE = re.compile(r"/series/\d+/(teams|results)/$|/instructor/(teams|grades)/$")
+"""Pages that the releases had, and whose URLs were never stored or sent out."""
 
 
 def main() -> int:
@@ -233,6 +237,8 @@ def pages(expected: dict[str, Any]) -> Iterator[str]:
     refusals = ("/", resolve_url(settings.LOGIN_URL))
     for user, urls in expected["pages"].items():
         for url, status in urls.items():
+            if _REMOVED_PAGE.search(url):
+                continue
             found = client_of(user).get(url, follow=status == 200)
             found.close()
             where = f"{url} for {user or 'everybody'}"

@@ -56,6 +56,14 @@ def offline_match(folder: Path, login: Path) -> dict[str, Any]:
     return dict(json.loads((folder / "offline.json").read_text("utf-8")))
 
 
+def trained_match(folder: Path, team: str) -> dict[str, Any]:
+    """Return the replay of a team that loads a pickle of the release."""
+    teams = "--red", team, "--blue", "baseline", "--layout", "glowworm", "--length", "8"
+    options = "--sandbox", "none", "--replay", "trained.json"
+    _offline(folder, folder / "no-login", "pacman_engine", "play", *teams, *options)
+    return dict(json.loads((folder / "trained.json").read_text("utf-8")))
+
+
 def _offline(cwd: Path, login: Path, module: str, *arguments: str) -> str:
     environment = {name: one for name, one in os.environ.items() if not name.startswith("PACMAN_")}
     done = subprocess.run(
