@@ -87,6 +87,6 @@ expected: ## Record the runtime image's SHA-256 and the demo's fingerprint, afte
 	@scripts/setup.sh run
 	@$(PYTHON_BIN) -m scripts.expected
 
-pins: ## Update pinned packages to their latest patch releases (except gunicorn and the sandbox's packages)
+pins: ## Update pinned packages to their latest patch releases (except the sandbox's packages)
 	@scripts/setup.sh check
 	@$(PYTHON_BIN) scripts/raise_pins.py
