@@ -287,6 +287,9 @@ def credential(held: dict[str, Any]) -> Iterator[str]:
     if held["what"] == "the reason of a ruling" and "user" not in held:
         yield from credential(held | {"user": "", "has": [], "lacks": held["has"]})
         held = held | {"user": "ada"}
+    if held["what"] == "the reason of extra time in a league":  # Its tab was removed.
+        course = apps.get_model("series.Series").objects.get(pk=2).course
+        held = held | {"address": f"{course.get_absolute_url()}instructor/?show=extended"}
     client = client_of(held["user"]) if "user" in held else Client(headers=HOST)
     client.cookies.load(held.get("cookies", {}))
     if "post" in held:
