@@ -22,6 +22,7 @@ from pacman_engine.teams.upload.file_selection import cleaned, contents
 from pacman_engine.teams.upload.ignored_files import Repository, repository_around, without_ignored
 from pacman_engine.teams.upload.junk import is_junk_folder
 from pacman_engine.teams.upload.main_file import choose_main_file, defines_team, named_file
+from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.untar import is_tar, tar_members
 from pacman_engine.teams.upload.unzip import (
@@ -29,7 +30,6 @@ from pacman_engine.teams.upload.unzip import (
     Limits,
     Member,
     link_error,
-    megabytes,
     members,
 )
 from pacman_engine.teams.upload.zip_encoding import decode_names
@@ -70,7 +70,7 @@ def read_upload(
     if len(data) > limits.upload_bytes:
         raise ArchiveError(
             "size",
-            f"The file is larger than the limit of {megabytes(limits.upload_bytes)}. Remove "
+            f"The file is larger than the limit of {format_size(limits.upload_bytes)}. Remove "
             "anything that your agents do not need, such as a virtual environment or videos.",
         )
     if data.startswith(_ZIP):

@@ -21,7 +21,8 @@ from pacman_engine.teams.upload.safe_paths import (
     is_unportable,
     path_traversal_error,
 )
-from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, too_large, too_many
+from pacman_engine.teams.upload.sizes import format_size
+from pacman_engine.teams.upload.unzip import Limits, Member, too_large, too_many
 
 _ROOT = re.compile(r"(?:[A-Za-z]:)?/+")
 _MODULE = re.compile(r"(.+)\.pyw?", re.IGNORECASE | re.DOTALL)
@@ -193,7 +194,7 @@ def _check_limits(members: Sequence[Member], limits: Limits) -> None:
     total = sum(member.size for member in members)
     if total > limits.unpacked_bytes:
         largest = max(members, key=lambda member: member.size)
-        hint = f" (the largest, {quote_name(largest.path)}, is {megabytes(largest.size)})"
+        hint = f" (the largest, {quote_name(largest.path)}, is {format_size(largest.size)})"
         raise too_large(total, limits, hint)
 
 

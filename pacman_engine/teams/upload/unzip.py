@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
+from pacman_engine.teams.upload.sizes import format_size
 
 RATIO_FLOOR = 200_000  # Files up to this many bytes may have any compression ratio.
 MAX_ENTRIES_FACTOR = 100  # Cap on all entries, even skipped ones, as a multiple of `Limits.files`.
@@ -53,10 +54,6 @@ class Member:
     fault: ArchiveError | None = None
 
 
-def megabytes(size: int) -> str:
-    return f"{size / 1_000_000:.1f} MB"
-
-
 def as_written(infos: Sequence[zipfile.ZipInfo]) -> list[str]:
     """Return the entries' names as `zipfile` decoded them, without normalisation."""
     return [info.orig_filename for info in infos]
@@ -93,8 +90,8 @@ def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
 def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
     return ArchiveError(
         "unpacked",
-        f"The files add up to {megabytes(total)}{hint}, and the limit is "
-        f"{megabytes(limits.unpacked_bytes)}. Remove the files that your agents do not need.",
+        f"The files add up to {format_size(total)}{hint}, and the limit is "
+        f"{format_size(limits.unpacked_bytes)}. Remove the files that your agents do not need.",
     )
 
 
