@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "1b3488c1b25c08c9a2b6f51c94622d4cc889ec693dfe61ae02802dae7173bf76"
+IMAGE = "5f1a594c8453f2eef5bd926b5aedb5bf5ae52c6a90ca0f9a92c8924c9d43ebbd"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "51f23a5dad808c39c2e4629b0a5ecdfa48efa98f74f17f4fc3aa00ed138a2cdc"
+DEMO_FINGERPRINT = "5bc27226bd171a1752475e27c4f3dd12f2210658a14cfef9892133dc260de536"
 """The fingerprint that `make demo` prints."""

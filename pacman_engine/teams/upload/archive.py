@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
@@ -22,6 +23,7 @@ from pacman_engine.teams.upload.file_selection import cleaned, contents
 from pacman_engine.teams.upload.ignored_files import Repository, repository_around, without_ignored
 from pacman_engine.teams.upload.junk import is_junk_folder
 from pacman_engine.teams.upload.main_file import choose_main_file, defines_team, named_file
+from pacman_engine.teams.upload.name_decoding import NameDecoder
 from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.untar import is_tar, tar_members
@@ -32,7 +34,6 @@ from pacman_engine.teams.upload.unzip import (
     link_error,
     members,
 )
-from pacman_engine.teams.upload.zip_encoding import decode_names
 
 __all__ = [
     "ArchiveError",
@@ -74,9 +75,7 @@ def read_upload(
             "anything that your agents do not need, such as a virtual environment or videos.",
         )
     if data.startswith(_ZIP):
-        return _read_canonical(data, limits, main) or _build_team(
-            members(data, limits, decode_names), limits, main
-        )
+        return _read_canonical(data, limits, main) or _read_zip(data, limits, main)
     if is_tar(data):
         return _build_team(tar_members(data, limits), limits, main)
     if _SOURCE.search(filename):
@@ -136,6 +135,12 @@ def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | Non
         return None
     contents(cleaned(members(data, limits)), limits)  # Called only for its validation.
     return TeamArchive(team.files, named_file(team.files, main)) if main else team
+
+
+def _read_zip(data: bytes, limits: Limits, main: str) -> TeamArchive:
+    decoder = NameDecoder()
+    team = _build_team(members(data, limits, decoder.zip_paths), limits, main)
+    return replace(team, remarks=(*team.remarks, *decoder.notes_about(team.files)))
 
 
 def _build_team(

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.text_decoding import decode_text
 
 NAME = ".gitignore"
 MAX_BYTES = 200_000
@@ -79,9 +80,8 @@ def too_complex() -> ArchiveError:
 
 
 def _parse(data: bytes) -> list[_Pattern]:
-    is_utf16 = data.startswith((b"\xff\xfe", b"\xfe\xff"))  # PowerShell writes files in UTF-16
     patterns = []
-    for line in data.decode("utf-16" if is_utf16 else "utf-8-sig", "replace").splitlines():
+    for line in decode_text(data, errors="replace").splitlines():
         text = _TRAILING_SPACES.sub("", line[:_MAX_PATTERN_LENGTH]).removeprefix("!")
         if text.strip("/") and not line.startswith("#"):
             body = text.removesuffix("/")

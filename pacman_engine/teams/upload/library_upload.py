@@ -29,11 +29,11 @@ from pacman_engine.teams.upload.library_install import (
     without_wrapper,
 )
 from pacman_engine.teams.upload.library_trial import compiles_in_sandbox
+from pacman_engine.teams.upload.name_decoding import NameDecoder
 from pacman_engine.teams.upload.safe_paths import check_clashes, check_name
 from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.source_encoding import normalise_source
 from pacman_engine.teams.upload.unzip import Limits, Member, members
-from pacman_engine.teams.upload.zip_encoding import decode_names
 
 LIMITS = Limits(upload_bytes=20_000_000, unpacked_bytes=10_000_000, files=2000, depth=12)
 """Every team gets a copy in every match, so a library may be half as large as a submission."""
@@ -52,6 +52,7 @@ class _Upload(NamedTuple):
 
     files: Sequence[Member]
     arranged: Sequence[Member]
+    notes: Sequence[str] = ()
 
 
 def read_library_upload(data: bytes, filename: str, notes: list[str] | None = None) -> Library:
@@ -74,11 +75,12 @@ def _in_file(data: bytes, filename: str) -> _Upload:
         )
     name = re.split(r"[/\\]", filename)[-1]
     if data.startswith(b"PK"):
-        found = without_junk(members(data, LIMITS, decode_names))
+        decoder = NameDecoder()
+        found = without_junk(members(data, LIMITS, decoder.zip_paths))
         _check_limits(found, factor=_BEFORE_INSTALLING)
         if not looks_canonical(data):  # A library that was downloaded from a site keeps its hash.
             inner = without_wrapper(found)
-            return _Upload(inner, arrange(inner))
+            return _Upload(inner, arrange(inner), decoder.notes_about(one.path for one in inner))
     elif name.endswith(".py"):
         found = [Member(name, len(data), lambda: data)]
     else:
@@ -103,6 +105,7 @@ def _at_path(path: Path) -> _Upload:
 
 def _install(upload: _Upload, notes: list[str]) -> Library:
     library = _build(upload.arranged, notes)
+    notes += upload.notes
     if lost := left_out(upload.files, upload.arranged):
         more = f" and {len(lost) - _MAX_NAMED} more" * (len(lost) > _MAX_NAMED)
         names = ", ".join(quote_name(one) for one in lost[:_MAX_NAMED]) + more

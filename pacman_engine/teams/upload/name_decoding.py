@@ -8,6 +8,7 @@ import zlib
 from collections.abc import Iterable
 from zipfile import ZipInfo
 
+from pacman_engine.teams.upload.errors import quote_name
 from pacman_engine.text_decoding import NotUnicode, decode_text
 
 _UTF8_FLAG = 0x800
@@ -44,6 +45,16 @@ class NameDecoder:
 
     def zip_paths(self, infos: Iterable[ZipInfo]) -> list[str]:
         return [self.path(zip_name(info)) for info in infos]
+
+    def notes_about(self, paths: Iterable[str]) -> list[str]:
+        """Return a note for the uploader if one of the `paths` has a placeholder."""
+        unread = (path for path in paths if not self.undecoded.keys().isdisjoint(path.split("/")))
+        if (path := next(unread, None)) is None:
+            return []
+        return [
+            f"The zip does not store its file names as Unicode, so one is read as "
+            f"{quote_name(path)}. If your code needs that file, name it with only English letters."
+        ]
 
     def _name(self, data: bytes) -> str:
         try:

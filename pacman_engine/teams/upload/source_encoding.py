@@ -7,7 +7,10 @@ UTF-8 with their line numbers preserved, so that every host runs the same text.
 from __future__ import annotations
 
 import codecs
+import json
 import re
+import tokenize
+from contextlib import suppress
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 
@@ -24,14 +27,6 @@ _ACCEPTED_ENCODINGS = _SANDBOX_ENCODINGS | {
     *(f"cp{page}" for page in (437, 720, 737, 775, 850, 852, 855, 857, 858, 874, 1125)),
     *(f"cp{page}" for page in (*range(860, 867), 869)),
 }
-# Encoding names that only Python on Windows has, for that computer's own code page.
-_WINDOWS_ENCODINGS = frozenset({"cp65001", "mbcs", "ansi", "dbcs", "oem"})
-_BYTE_ORDER_MARKS = (  # Order matters: the UTF-32-LE mark starts with the UTF-16-LE mark.
-    (codecs.BOM_UTF32_LE, "utf-32-le"),
-    (codecs.BOM_UTF32_BE, "utf-32-be"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-)
 _DECLARATION = re.compile(  # On line 1, or on line 2 if line 1 has no code.
     rb"(?:[ \t\f]*(?:#[^\r\n]*)?(?:\r\n|\r|\n))?[ \t\f]*#[^\r\n]*?coding[:=][ \t]*([-\w.]+)"
 )
@@ -43,7 +38,7 @@ _OTHER_FORMATS = {
     b"%pdf-": "a PDF document. Copy the code into a plain text file",
     b'{"cells"': "a Jupyter notebook. Export it as a Python file",
 }
-_PLAIN = re.compile("[ -~]")  # All source code contains printable ASCII.
+_NOT_PLAIN = re.compile(rb"[\0\x80-\xff]")
 _HEAD = 4000  # Bytes searched for the first two lines.
 _NOT_ASCII = re.compile(rb"(?<![^\r\n])[\x00-\t\v\f\x0e-\x7f]*+[\x80-\xff][^\r\n]*")  # One line.
 _TO_COMMENT = re.compile(
@@ -59,28 +54,16 @@ def normalise_source(name: str, data: bytes) -> tuple[bytes, str]:
     line where possible, if the file cannot be decoded.
     """
     _check_kind(name, data)
-    wide = _decode_utf16_or_utf32(data)
-    if wide is not None:
-        return _reject_null_bytes(name, _as_utf8(wide)), ""
-    marked = data.startswith(codecs.BOM_UTF8)
-    found = _DECLARATION.match(data[:_HEAD].removeprefix(codecs.BOM_UTF8))
-    declared = found[1].decode("utf-8", "replace") if found else "utf-8"
-    encoding, known = _codec(declared)
-    if not encoding:
-        raise _unsupported_encoding(name, declared)
-    text = _decoded(data, "utf-8" if marked else encoding)
-    if (
-        text is not None
-        and known
-        and encoding in _SANDBOX_ENCODINGS
-        and (encoding == "utf-8" or not marked)
-    ):
-        return _reject_null_bytes(name, data), ""
-    if text is None:
-        text = _decoded(data, "utf-8")
-    if text is not None:
-        return _reject_null_bytes(name, _as_utf8(text)), ""
-    return _repair_comments(name, data)
+    encoding = json.detect_encoding(data)  # UTF-16 and UTF-32, which Python itself cannot run
+    declared = _declared_encoding(name, data) if encoding.startswith("utf-8") else ""
+    if encoding == "utf-8":
+        encoding = declared
+    try:
+        text = data.decode(encoding)
+    except UnicodeDecodeError:
+        return _repair_comments(name, data)
+    is_readable = encoding in _SANDBOX_ENCODINGS and declared in (encoding, "utf-8")
+    return _reject_null_bytes(name, data if is_readable else _as_utf8(text)), ""
 
 
 def _check_kind(name: str, data: bytes) -> None:
@@ -90,49 +73,18 @@ def _check_kind(name: str, data: bytes) -> None:
             raise ArchiveError("source_kind", f"{quote_name(name)} is not Python code but {what}.")
 
 
-def _decode_utf16_or_utf32(data: bytes) -> str | None:
-    """Decode UTF-16 or UTF-32, with or without a byte order mark. Return None for other files."""
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if data.startswith(mark):
-            text = _decoded(data[len(mark) :], encoding)
-            return text if text and _PLAIN.search(text) else None
-    even, odd = data[:400:2], data[1:400:2]
-    for encoding, high, low in (("utf-16-le", odd, even), ("utf-16-be", even, odd)):
-        if high.count(0) > len(high) // 2 and 0 not in low:
-            return _decoded(data, encoding)
-    return None
-
-
-def _decoded(data: bytes, encoding: str) -> str | None:
-    try:
-        return data.decode(encoding)
-    except UnicodeDecodeError:
-        return None
-
-
-def _codec(declared: str) -> tuple[str, bool]:
-    """Return `(codec name, whether Python accepts the declared name)` for a coding declaration.
-
-    The codec name is "" if the encoding is not supported. Line-ending suffixes that some editors
-    add, as in `latin-1-unix`, are ignored.
-    """
-    name = declared.lower().replace("_", "-")
-    if name in _WINDOWS_ENCODINGS:
-        return "utf-8", False
-    plain = re.sub(r"-(unix|dos|mac)$", "", name)
-    try:
-        codec = codecs.lookup(plain).name
-    except LookupError:
-        return "", False
-    by_name = plain == name or name.startswith(("utf-8-", "latin-1-", "iso-8859-1-"))
-    return codec if codec in _ACCEPTED_ENCODINGS else "", by_name
-
-
-def _unsupported_encoding(name: str, declared: str) -> ArchiveError:
-    return ArchiveError(
+def _declared_encoding(name: str, data: bytes) -> str:
+    """Return the codec in which Python would read the file without its byte order mark."""
+    # Python would also reject an undecodable comment or a null byte here, with no line number.
+    lines = _NOT_PLAIN.sub(b"", data[:_HEAD]).splitlines(keepends=True)
+    with suppress(SyntaxError, LookupError, UnicodeError):
+        declared, _ = tokenize.detect_encoding(iter(lines).__next__)
+        if (codec := codecs.lookup(declared).name) in _ACCEPTED_ENCODINGS:
+            return codec
+    raise ArchiveError(
         "source_encoding",
-        f"{quote_name(name)} declares the encoding {quote_name(declared)}, which is not "
-        "supported. Save the file as UTF-8, and change the coding comment at the top to utf-8.",
+        f"{quote_name(name)} declares an encoding that is not supported. Save the file as UTF-8, "
+        "and change the coding comment at the top to utf-8.",
     )
 
 
@@ -163,7 +115,6 @@ def _repair_comments(name: str, data: bytes) -> tuple[bytes, str]:
 
     Raises `ArchiveError` if undecodable characters also appear outside comments.
     """
-
     repaired = _NOT_ASCII.sub(_repair_comment, data, _MAX_REPAIRS)
     try:
         text = repaired.decode("utf-8")
@@ -174,10 +125,11 @@ def _repair_comments(name: str, data: bytes) -> tuple[bytes, str]:
             "the file does not declare another encoding. Open the file in your editor and save "
             "it as UTF-8.",
         ) from error
-    return _reject_null_bytes(name, _as_utf8(text)), (
+    note = (
         f"{quote_name(name)} is not saved as UTF-8. The code still works, but some characters in "
         "its comments were lost. Save the file as UTF-8 to keep them."
     )
+    return _reject_null_bytes(name, _as_utf8(text)), note if repaired != data else ""
 
 
 def _repair_comment(line: re.Match[bytes]) -> bytes:

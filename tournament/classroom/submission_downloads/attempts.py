@@ -9,10 +9,10 @@ from dataclasses import dataclass, field, replace
 from pacman_engine.teams.upload.archive import read_upload
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned
+from pacman_engine.teams.upload.name_decoding import NameDecoder
 from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.untar import is_tar, tar_members
 from pacman_engine.teams.upload.unzip import Limits, Member, members
-from pacman_engine.teams.upload.zip_encoding import decode_names
 from tournament.classroom.submission_downloads.agent_files import base_name, own_agents
 from tournament.classroom.submission_downloads.tree import (
     ARCHIVE_SUFFIX,
@@ -68,9 +68,9 @@ def too_large_error(file: Member, limits: Limits) -> ArchiveError:
 
 
 def unpack(data: bytes, limits: Limits) -> list[Member]:
-    return cleaned(
-        tar_members(data, limits) if is_tar(data) else members(data, limits, decode_names)
-    )
+    if is_tar(data):
+        return cleaned(tar_members(data, limits))
+    return cleaned(members(data, limits, NameDecoder().zip_paths))
 
 
 class _Unpacker:

@@ -58,6 +58,7 @@ CRASHES = {
     "UnicodeDecodeError: 'utf-8' codec can't decode byte 0xfc in position 1: x": (
         "text-encoding UTF-8"
     ),
+    "LookupError: unknown encoding: gbk": "text-encoding UTF-8",
     "AttributeError: Can't get attribute 'Q' on <module '__main__' from 'x'>": (
         "pickle-needs-code Q"
     ),

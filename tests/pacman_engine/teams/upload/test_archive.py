@@ -282,19 +282,24 @@ def zip_with_legacy_name(raw, extra=b""):
     return zipped(("myTeam.py", TEAM), (info, b"")).replace(b"x" * len(raw), raw)
 
 
+def test_a_name_in_utf_8_needs_no_flag():
+    team = read_upload(zip_with_legacy_name("añoß.txt".encode()), "t.zip")
+    assert (set(team.files), team.remarks) == ({"myTeam.py", "añoß.txt"}, ())
+
+
 @pytest.mark.parametrize(
     ("name", "encoding"),
     [
-        *(("añoß.txt", "utf-8"), ("Práctica.txt", "cp437"), ("São.txt", "cp850")),
-        *(("řešení.txt", "cp852"), ("Größe.txt", "cp1252"), ("отчёт.txt", "cp866")),
-        *(("说明.txt", "gbk"), ("レポート.txt", "cp932"), ("說明.txt", "cp950")),
+        *(("Práctica.txt", "cp437"), ("São.txt", "cp850"), ("řešení.txt", "cp852")),
+        *(("Größe.txt", "cp1252"), ("отчёт.txt", "cp866"), ("说明.txt", "gbk")),
+        *(("レポート.txt", "cp932"), ("說明.txt", "cp950"), ("보고서.txt", "cp949")),
     ],
 )
-def test_names_in_the_code_pages_of_windows_are_read(name, encoding):
-    assert set(read_upload(zip_with_legacy_name(name.encode(encoding)), "t.zip").files) == {
-        "myTeam.py",
-        name,
-    }
+def test_a_name_in_a_code_page_is_kept_with_a_note_instead_of_a_guess(name, encoding):
+    team = read_upload(zip_with_legacy_name(name.encode(encoding)), "t.zip")
+    (kept,), (note,) = set(team.files) - {"myTeam.py"}, team.remarks
+    assert (kept == name) is (encoding == "cp437")
+    assert "Unicode" in note
 
 
 def test_the_unicode_path_extra_field_takes_precedence():
@@ -441,7 +446,7 @@ def test_an_encrypted_zip_is_refused():
         (zipped(("readme.txt", b""), ("myTeam.zip", b"")), "a.zip", "nested"),
         (b"Rar!", "a.rar", "kind"),
         (TEAM, "myTeam.txt", "kind"),
-        (b"\xff\xfe\x00bad", "myTeam.py", "source_encoding"),
+        (b"\xff\xfe\x00odd!", "myTeam.py", "source_encoding"),
         (b"# coding: klingon\n" + TEAM, "myTeam.py", "source_encoding"),
         (b"# coding: punycode\n" + TEAM + b"-" + b"a" * 1_000_000, "myTeam.py", "source_encoding"),
         (TEAM + b"\0", "myTeam.py", "source_encoding"),
