@@ -141,13 +141,14 @@ def start(
 
 
 def add_grading(name: str) -> None:
+    from tests.tournament.classroom.marks.schemes import parts_of
     from tournament.classroom.grades import calculated
     from tournament.classroom.grades.models import Grading
     from tournament.domain.tournaments.models import Tournament
 
     graded = Tournament.objects.get(name=name)
     grading = Grading.objects.create(
-        course=graded.course, tournament=graded, name=name, for_points=100, weight=100
+        course=graded.course, tournament=graded, name=name, parts=parts_of(points=100), weight=100
     )
     with transaction.atomic():
         calculated.refresh(grading)

@@ -12,6 +12,7 @@ from django.db.models import F
 from django.utils import timezone
 
 from benchmarks.load import tournament_history
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.simulated_term import make_baselines
 from tournament.classroom.grades import calculated, team_members
 from tournament.classroom.grades.calculation import graded_tournaments
@@ -76,11 +77,14 @@ def _add_schemes(baselines: list[Team]) -> None:
     runs = list(Tournament.objects.exclude(finished_at=None).order_by("night"))
     Grading.objects.all().delete()
     Tournament.objects.filter(pk=runs[-2].pk).update(shown_until=HIDDEN)  # one run to release
-    steps = [[team.pk, str(50 + 20 * number)] for number, team in enumerate(baselines)]
+    steps = {team.pk: 50 + 20 * number for number, team in enumerate(baselines)}
     for number in range(1, MILESTONES + 1):
         run = runs[(len(runs) - 1) * number // MILESTONES]
         grading = course.gradings.create(
-            name=f"Milestone {number}", tournament=run, thresholds=steps, for_playing=10, weight=10
+            name=f"Milestone {number}",
+            tournament=run,
+            parts=parts_of(thresholds=steps, participation=10),
+            weight=10,
         )
         _grade(grading, is_published=True)
     for number in range(PERIODS):
@@ -91,7 +95,7 @@ def _add_schemes(baselines: list[Team]) -> None:
             first_day=first.night,
             last_day=last.night,
             best_runs=3,
-            for_points=20,
+            parts=parts_of(points=20),
             absent_get_zero=True,
             weight=5,
         )
@@ -101,7 +105,7 @@ def _add_schemes(baselines: list[Team]) -> None:
     )
     _grade(league, is_published=True)
     league.grades.update(value=F("value") - 1)  # as if later runs had raised every grade
-    calculated.refresh(course.gradings.create(name="Final", for_points=100, weight=30))
+    calculated.refresh(course.gradings.create(name="Final", parts=parts_of(points=100), weight=30))
 
 
 def _grade(grading: Grading, *, is_published: bool) -> None:

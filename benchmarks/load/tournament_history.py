@@ -17,6 +17,7 @@ from django.utils import timezone
 
 from tests import seed_site
 from tests.tournament import factories
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.series.models import Series
@@ -91,7 +92,9 @@ def add_finished_tournaments(number: int, is_played: Callable[[Job], bool] = boo
     steps = {model: _highest_key(model) for model in COPIED}
     for copy in range(1, number):
         _copy(first, _finished_run(copy + 1, number), copy, steps)
-    Grading.objects.create(tournament=first, name="A", for_points=1, published_at=timezone.now())
+    Grading.objects.create(
+        tournament=first, name="A", parts=parts_of(points=1), published_at=timezone.now()
+    )
 
 
 def add_running_tournament() -> Tournament:

@@ -106,7 +106,7 @@ def uncovered_patterns(
     The app name "" selects the patterns that belong to no app.
     """
     paths = [*(endpoint.path.format(**names) for endpoint in endpoints), *elsewhere]
-    paths = [path.lstrip("/") for path in paths]
+    paths = [path.lstrip("/").partition("?")[0] for path in paths]
     entries = get_resolver().url_patterns
     found = [(one, paths) for one in entries if isinstance(one, URLPattern) and "" in apps]
     for entry in entries:

@@ -16,6 +16,7 @@ from pacman_engine.teams.upload.archive import TeamArchive, builtin_team
 from pymw_bridge.boinc.states import ServerState
 from tests import seed_site
 from tests.system.volunteers import play_locally
+from tests.tournament.classroom.marks.schemes import parts_of
 from tournament.classroom.grades import calculated
 from tournament.classroom.grades.calculation import calculate_grades
 from tournament.classroom.grades.models import Grading
@@ -95,7 +96,9 @@ class Course:
             rounds=2,
             computed_by=self.computed_by,
         )
-        Grading.objects.create(course_id=FIRST, tournament=draft, name=name, for_points=100)
+        Grading.objects.create(
+            course_id=FIRST, tournament=draft, name=name, parts=parts_of(points=100)
+        )
         return draft
 
     def schedule_release(self) -> None:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import sqlite3
 import sys
 from contextlib import closing
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -32,6 +33,8 @@ JOIN courses_enrolment person ON person.user_id = participant.user_id AND person
 WHERE entry.tournament_id = 1 AND person.role = 'student';
 """
 TABLES = ("grades_grading", "grades_grade")
+FIELDS = import_module("tournament.classroom.grades.migrations.0015_marks_as_parts").FIELDS
+"""The columns that become `parts`. The grades that are published again show their values."""
 VALUES = "SELECT grading_id, person_id, entry_id, value, most FROM grades_grade ORDER BY 1, 2"
 
 
@@ -46,6 +49,7 @@ def main() -> None:
 
         database.executescript(SECOND_COURSE)
         columns = {one: [row[1] for row in rows(f"PRAGMA table_info({one})")] for one in TABLES}
+        columns["grades_grading"] = [one for one in columns["grades_grading"] if one not in FIELDS]
         queries = [f"SELECT {', '.join(columns[one])} FROM {one} ORDER BY id" for one in TABLES]
         before, values = [*map(rows, queries)], rows(VALUES)
         assert {row[0] for row in values} == {1, 2}

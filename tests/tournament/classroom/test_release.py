@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_quickly, play_to_completion, utc
 from tests.tournament.web.agents.html_checker import HtmlChecker
@@ -25,7 +26,7 @@ def staff(client_of, ada):
 @pytest.fixture
 def grading(course, rivals):
     series = Series.objects.create(course=course, name="League", at="02:00")
-    rules = {"for_playing": 10, "for_points": 10, "best_runs": 2}
+    rules = {"parts": parts_of(participation=10, points=10), "best_runs": 2}
     return Grading.objects.create(course=course, series=series, name="League", **rules)
 
 
@@ -75,11 +76,11 @@ def test_results_or_grades_can_be_released_alone(grading, staff):
 
 def test_the_results_stay_hidden_if_the_grades_are_refused(rivals, staff):
     cup = play(1)
-    grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=10)
+    grading = Grading.objects.create(tournament=cup, name="Cup", parts=parts_of(participation=10))
     page, confirm = open_release(staff, cup)
     assert "what=grades" not in page.text  # grades alone would reveal the results
     assert confirm(only=[""]).status_code == 422
-    Grading.objects.update(for_playing=20)
+    Grading.objects.update(parts=parts_of(participation=20))
     assert confirm().status_code == 422
     assert (hidden(), grading.grades.count()) == (["Run 1"], 0)
     open_release(staff, cup)[1]()

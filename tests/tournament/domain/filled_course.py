@@ -14,6 +14,7 @@ from pacman_engine.teams.faults import Side
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trials.plan import new_trial
 from tests.pacman_engine.match.playback import scripted_replays
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import enter_teams, make_teams, make_tournament, store_totals
 from tests.tournament.simulated_term import make_baselines
 from tests.tournament.volunteers.boinc_factories import (
@@ -189,7 +190,11 @@ def _add_invitations(team, member, invitee):
 
 def _add_grades(cup, team, person):
     grading = Grading.objects.create(
-        tournament=cup, name="Project", for_points=10, weight=100, published_at=timezone.now()
+        tournament=cup,
+        name="Project",
+        parts=parts_of(points=10),
+        weight=100,
+        published_at=timezone.now(),
     )
     entry = cup.entries.get(team=team)
     with transaction.atomic():

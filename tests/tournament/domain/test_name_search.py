@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.rosters.import_helpers import change, confirm, review
 from tournament.classroom.grades.models import Grading
 from tournament.domain.agents.enrolled_people import people
@@ -40,5 +41,5 @@ def test_a_search_ignores_case_and_accents(staff, course):
     for text, name in zip(typed, NAMES, strict=True):
         assert [one.last_name for one in people(course, search=text)] == [name]
         assert [team.name for team in teams_matching(text, course)] == [f"{name} team"]
-    Grading.objects.create(course=course, name="Report", for_playing=10)
+    Grading.objects.create(course=course, name="Report", parts=parts_of(participation=10))
     assert "Özdemir" in staff.get("/instructor/gradebook/", {"q": "ozdemir TEAM"}).text

@@ -8,6 +8,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, make_tournament
 from tests.tournament.simulated_term import FORM
 from tournament.classroom.grades.models import Grading
@@ -49,7 +50,7 @@ def add_rows(course, series, ada, make_team, make_user):
             )
             until = timezone.now() + timedelta(days=90)
             Extension.objects.create(tournament=run, team=team, until=until, reason="Ill")
-            Grading.objects.create(tournament=run, name=run.name, for_points=1)
+            Grading.objects.create(tournament=run, name=run.name, parts=parts_of(points=1))
 
     return add
 

@@ -10,6 +10,7 @@ import pytest
 from django.urls import resolve
 
 from tests.tournament.classroom.grades.publishing import publish
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.domain.filled_course import fill_course
 from tests.tournament.factories import enter_teams, finish_job, make_tournament, store_totals
 from tournament.classroom.grades.models import Grading
@@ -40,7 +41,7 @@ def term(course, job, people, bob, eve, vic, make_user, bobs_team, eves_team):
     )
     make_tournament("Draft", all_ready=True)
     grading = Grading.objects.create(
-        course=course, series=series, name="Runs", for_playing=10, weight=1
+        course=course, series=series, name="Runs", parts=parts_of(participation=10), weight=1
     )
     assert publish(people[Audience.INSTRUCTOR], grading)
 

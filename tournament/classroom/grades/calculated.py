@@ -34,10 +34,9 @@ from . import earlier_grades
 from .calculation import calculate_grades, graded_tournaments, is_provisional
 from .comparison import unreleased
 from .models import CalculatedGrade, Grade, Grading, Recalculation
-from .terms import ROUNDED
 
 KIND = "grades"
-CALCULATION_VERSION = 2
+CALCULATION_VERSION = 3
 """Increase this when a release changes grades or explanations, so that they are recalculated."""
 RETRY_AFTER = timedelta(minutes=10)
 """Time after which a calculation that has failed is queued again."""
@@ -250,10 +249,9 @@ def _digest(grading: Grading) -> str:
     participants = Participant.objects.filter(entry__tournament__in=sources).aggregate(
         rows=Count("pk"), keys=Sum("pk"), teams=Sum(F("user_id") * F("entry_id"))
     )
-    has_started = any(one.started_at for one in sources)
     inputs = (
         CALCULATION_VERSION,
-        [value for value in grading.digest_values if has_started or value != ROUNDED],
+        grading.digest_values,
         [(one.pk, str(one.state)) for one in sources],
         cache_version(graded) if graded and graded.is_live else "",
         events.exclude(action__in=(Action.GRADES, Action.PRUNED)).count(),
@@ -262,8 +260,7 @@ def _digest(grading: Grading) -> str:
         list(people.values_list("pk", "user", "role", "has_left")),
         list(Team.objects.filter(course=course).order_by("pk").values_list("pk", "name")),
         sorted(days_late(sources).items()) if grading.has_late_penalty else [],
-        # These two are left out unless they apply, so that release 0.9.0's digests still match.
-        *["provisional"] * is_provisional(grading),
-        *["qualification"] * bool(graded and graded.has_qualification),
+        is_provisional(grading),
+        bool(graded and graded.has_qualification),
     )
     return repr_digest(inputs)

@@ -12,6 +12,7 @@ from datetime import date
 from django.db import transaction
 from django.db.models import QuerySet
 
+from tournament.classroom.marks.document import write_parts
 from tournament.classroom.series.models import Series
 from tournament.core.digests import repr_digest
 from tournament.core.errors import EditConflict, Refusal
@@ -182,8 +183,7 @@ def copy_of(
         own = dict(course.teams.filter(is_baseline=True).values_list("name_key", "pk"))
         keys = {team.pk: own[team.name_key] for team in used if team.name_key in own}
     parts = filter(None, (part.with_baselines(keys) for part in original.scheme.parts))
-    for name, value in Grading.fields_for(parts).items():
-        setattr(new, name, value)
+    new.parts = write_parts(parts, int)
     return new, [team.name for team in used if team.pk not in keys]
 
 

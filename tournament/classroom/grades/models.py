@@ -20,22 +20,12 @@ from tournament.core.background.work import Work
 from tournament.domain.tournaments.graded_runs import RunKey, Scope, grades
 from tournament.domain.tournaments.models import Tournament
 
-from . import rules, stored_parts
+from . import rules
 from .explanations import Explanation
-from .terms import FIELDS, Terms, document_of, history_for_digest
+from .terms import FIELDS, Terms, document_of
 
 MAX_COMMENT = 300
-RULES = (
-    *("for_baselines", "for_place", "for_points", "for_playing"),
-    "baselines",
-    "thresholds",
-    "confidence",
-    "nights",
-    "best_runs",
-    "late_penalty",
-    "late_penalty_cap",
-    "absent_get_zero",
-)
+RULES = ("confidence", "nights", "best_runs", "late_penalty", "late_penalty_cap", "absent_get_zero")
 """With `parts` and `maximum`, the fields that define how results are converted into grades."""
 SOURCE = ("tournament_id", "series_id", "first_day", "last_day")
 """The fields of a grading that define which results it uses."""
@@ -46,8 +36,7 @@ class Grading(models.Model):
 
     A grading grades one tournament, or the best runs of a series, or nothing yet.
 
-    Read its current marks from `scheme`, and those of a run from `terms_of`. The `for_*` fields and
-    `thresholds` are an earlier way to store marks, which `stored_parts` describes.
+    Read its current marks from `scheme`, and those of a run from `terms_of`.
     """
 
     course = models.ForeignKey("courses.Course", on_delete=models.PROTECT, related_name="gradings")
@@ -65,17 +54,10 @@ class Grading(models.Model):
     parts = models.JSONField(null=True)  # see `marks.document`
     # The marks that count as 100%. None means the sum of the parts that are not extra credit.
     maximum = models.DecimalField(max_digits=6, decimal_places=2, null=True)
-    for_playing = models.DecimalField(max_digits=6, decimal_places=2, default=0)
-    for_baselines = models.DecimalField(max_digits=6, decimal_places=2, default=0)
-    for_place = models.DecimalField(max_digits=6, decimal_places=2, default=0)
-    for_points = models.DecimalField(max_digits=6, decimal_places=2, default=0)
-    baselines = models.JSONField(default=list)  # primary keys of the baseline teams to beat
     # The confidence, in percent, that beating a baseline needs. None means winning the pairings.
     confidence = models.PositiveSmallIntegerField(null=True)
     nights = models.PositiveSmallIntegerField(default=1)
     absent_get_zero = models.BooleanField(default=False)
-    # Pairs of a baseline team's primary key and the marks for beating it, as a decimal string.
-    thresholds = models.JSONField(null=True)
     # The percentage of the maximum mark that each started day of lateness costs.
     late_penalty = models.DecimalField(max_digits=5, decimal_places=2, default=0, db_default=0)
     # The most that lateness can cost, as a percentage of the maximum mark. None means no limit.
@@ -146,7 +128,7 @@ class Grading(models.Model):
     @staticmethod
     def fields_for(parts: Iterable[Part]) -> dict[str, Any]:
         """Return the `Grading` field values for a marking scheme that consists of `parts`."""
-        return {**stored_parts.NO_MARKS, "baselines": [], "parts": write_parts(parts, int)}
+        return {"parts": write_parts(parts, int)}
 
     @property
     def most(self) -> Decimal:
@@ -177,16 +159,10 @@ class Grading(models.Model):
 
     @property
     def digest_values(self) -> list[object]:
-        """The grading's settings, as input for the digests that detect a change to the grading.
-
-        Newer fields are left out unless they are set, so that earlier digests still match.
-        """
-        unset = "" if self.late_penalty_cap else "late_penalty_cap"
-        parts = self.parts and json.dumps(self.parts, sort_keys=True)
-        current = document_of({name: getattr(self, name) for name in FIELDS})
-        newer = (parts, self.maximum, history_for_digest(self.earlier_terms, current))
-        older = (getattr(self, name) for name in (*RULES, *SOURCE) if name != unset)
-        return [*older, *filter(None, newer)]
+        """The grading's settings, as input for the digests that detect a change to the grading."""
+        terms = document_of({name: getattr(self, name) for name in FIELDS})
+        others = (getattr(self, name) for name in (*RULES, *SOURCE) if name not in FIELDS)
+        return [json.dumps([terms, self.earlier_terms], sort_keys=True), *others]
 
     @property
     def scope(self) -> Scope:

@@ -6,27 +6,26 @@ ones for the runs that have started, so a run that is not listed there has the c
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from functools import cached_property
 from typing import Any
 
 from tournament.classroom.marks.document import read_parts, write_parts
 from tournament.classroom.marks.doubts import penalty_doubts, scheme_doubts
-from tournament.classroom.marks.scheme import BY_BEATING, Scheme
+from tournament.classroom.marks.scheme import BY_BEATING, Part, Scheme
 from tournament.classroom.marks.text import plain
 from tournament.core.digests import repr_digest
 from tournament.domain.tournaments.late_rate import LateRate
 
-from . import stored_parts
-
 _RATE = ("late_penalty", "late_penalty_cap")
-FIELDS = (*stored_parts.NO_MARKS, "parts", "maximum", "confidence", *_RATE)
-ROUNDED = "rounded"
+FIELDS = ("parts", "maximum", "confidence", *_RATE)
 Document = dict[str, Any]
-"""The `FIELDS` that are set, with decimals as text. A migration adds `is_exact` (see `Scheme`)."""
+"""The `FIELDS` that are set, with decimals as text.
+
+Migrations add `is_exact` (see `Scheme`), and `is_converted` to a part (see `Part`).
+"""
 
 
 @dataclass(frozen=True)
@@ -40,7 +39,7 @@ class Terms:
             Decimal(str(document[name])) if name in document else None
             for name in ("maximum", "late_penalty", "late_penalty_cap")
         )
-        parts = stored_parts.with_fields(read_parts(document.get("parts", []), int), document)
+        parts = tuple(map(_read_part, document.get("parts", ())))
         scheme = Scheme(parts, maximum, document.get("confidence"), "is_exact" in document)
         return cls(scheme, LateRate(daily, cap) if daily else LateRate())
 
@@ -58,6 +57,12 @@ class Terms:
         scheme = self.scheme
         values = plain(scheme.most), scheme.confidence, scheme.is_exact
         return repr_digest((write_parts(scheme.parts, int), values))[:8]
+
+
+def _read_part(stored: Document) -> Part:
+    """Read a part from the database. Unlike a course file or a request, it may be converted."""
+    (part,) = read_parts([{key: one for key, one in stored.items() if key != "is_converted"}], int)
+    return replace(part, is_converted="is_converted" in stored)
 
 
 def document_of(fields: Mapping[str, Any]) -> Document:
@@ -104,22 +109,3 @@ def with_rate(
 def differs_in_maximum(one: Scheme, other: Scheme) -> bool:
     """Return True if the two schemes have the same parts but different maximums."""
     return one.most != other.most and one.has_parts_of(other)
-
-
-def history_for_digest(earlier: list[Document] | None, current: Document) -> str:
-    """Return the text that represents the `earlier` terms in the digest that detects stale grades.
-
-    The upgrade to 0.18 began to round thresholds, and recorded the unrounded terms as earlier ones.
-    Those alone give "", so that older calculations stay current. Without earlier terms, the text is
-    `ROUNDED` if a threshold has decimals.
-    """
-    if not earlier:
-        return ROUNDED if any(map(_has_decimals, current.get("parts", []))) else ""
-    is_upgrade = [group["terms"] for group in earlier] == [current | {"is_exact": True}]
-    return "" if is_upgrade else json.dumps(earlier, sort_keys=True)
-
-
-def _has_decimals(part: Document) -> bool:
-    shares = [share for share, _ in part.get("steps") or part.get("lines") or ()]
-    shares += [one.get("win_rate") for one in (part, part.get("condition", {}))]
-    return any(isinstance(share, float) and share % 1 for share in shares)

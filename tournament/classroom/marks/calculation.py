@@ -48,7 +48,7 @@ def _marks_for(part: Part, scheme: Scheme, results: TeamResults, names: Names) -
     except _NoMatches as missing:
         lacks_matches, note = True, ""
         found = Found(0, f"The team played no match against {missing} that counts.")
-    value = _as_released(part, found.marks) if part.is_stored else to_hundredths(found.marks)
+    value = _as_released(part, found.marks) if part.is_converted else to_hundredths(found.marks)
     summary = f"{label_of(part, scheme, names)}: {score(value, part.most)}."
     return PartMarks(value, summary, f"{note} {found.sentence}".strip(), lacks_matches)
 
@@ -81,12 +81,12 @@ def _measure(part: Part, scheme: Scheme, results: TeamResults, names: Names) -> 
         brief = f"The team ranked {ordinal(results.rank)} of {results.teams}."
     else:
         share = shares.share_of(part, scheme, results)
-        if not (share.possible or part.is_stored):
+        if not (share.possible or part.is_converted):
             raise _NoMatches(opponents_of(part, names))
         value, sentence = lookup.by_percent(part, scheme, share.percent, share.phrase)
         found = Found(value, f"{share.origin} {sentence}".strip())
         brief = f"The team won {share.phrase}."
-    return found._replace(sentence=brief) if part.is_stored else found
+    return found._replace(sentence=brief) if part.is_converted else found
 
 
 def _best_baseline(part: Part, scheme: Scheme, results: TeamResults, names: Names) -> Found:

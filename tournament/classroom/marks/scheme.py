@@ -67,8 +67,8 @@ class Part:
     against the baseline in `baselines` or, if that is empty, the kind of opponent in `against`.
     `Measure.BASELINES` has one row for each of its `baselines`.
 
-    `is_stored` marks a part from the fields of release 0.12.0 or earlier. Its marks and explanation
-    stay as they were, so that an upgrade leaves no released grade out of date.
+    Only a migration sets `is_converted`, for marks that were stored as in release 0.12.0. Such a
+    part keeps that release's rounding and explanation, so that no released grade is out of date.
     """
 
     measure: Measure
@@ -81,7 +81,7 @@ class Part:
     win_rate: Decimal = ZERO  # that beats an opponent
     condition: Condition | None = None
     is_extra_credit: bool = False
-    is_stored: bool = field(default=False, compare=False)
+    is_converted: bool = field(default=False, compare=False)
 
     @property
     def most(self) -> Decimal:
@@ -122,7 +122,7 @@ class Part:
     def scaled_to(self, most: Decimal) -> Part:
         factor = Fraction(exact(most), exact(self.most))
         rows = (Row(at, to_hundredths(exact(marks) * factor)) for at, marks in self.rows)
-        return replace(self, rows=tuple(rows), is_stored=False)
+        return replace(self, rows=tuple(rows), is_converted=False)
 
     def with_baselines(self, new_ids: Mapping[int, int]) -> Part | None:
         """Return a copy of the part with its baseline IDs replaced according to `new_ids`.
@@ -219,14 +219,3 @@ def best_baseline(marks: Mapping[int, Decimal]) -> Part:
     teams = sorted(marks, key=marks.__getitem__)
     rows = tuple(Row(Decimal(step), marks[team]) for step, team in enumerate(teams, 1))
     return Part(Measure.BASELINES, rows, baselines=tuple(teams))
-
-
-def with_part(parts: Iterable[Part], new: Part) -> tuple[Part, ...]:
-    """Put `new` in place of the first part with the same `measure`, or at the end.
-
-    If `new` gives no marks, that part is only removed.
-    """
-    found = list(parts)
-    at = next((at for at, part in enumerate(found) if part.measure is new.measure), len(found))
-    found[at : at + 1] = [new] if new.most else []
-    return tuple(found)

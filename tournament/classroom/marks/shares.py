@@ -76,7 +76,7 @@ def _tallies(part: Part, results: TeamResults, stage: Stage) -> list[Tally]:
 def _of_standings(part: Part, scoring: Scoring, stage: Stage) -> Share:
     scoring = BY_PAIRINGS if scoring.is_by_score else scoring
     points, possible = scoring.points(stage.tally), scoring.possible(stage.tally)
-    noun = "possible points" if part.is_stored else "points"
+    noun = "possible points" if part.is_converted else "points"
     where = stage.phrase + stage.walkovers_phrase
     return Share(points, possible, f"{to_text(points)} of {to_text(possible)} {noun}{where}")
 

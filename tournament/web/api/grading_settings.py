@@ -13,22 +13,23 @@ from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
 from tournament.classroom.marks.document import DocumentError, read_parts, write_parts
 from tournament.classroom.marks.problems import plan_problems, scheme_problems
-from tournament.classroom.marks.scheme import MAX_MAXIMUM, MAX_PARTS, Part, Scheme
+from tournament.classroom.marks.scheme import MAX_MAXIMUM, MAX_PARTS, Measure, Part, Scheme
 from tournament.web.grades.grading_forms import GradingForm
+from tournament.web.grades.part_text import PartText, input_values
 
 from .error_handlers import cleaned_data, invalid
-from .form_input import DayText, Slug, StrictBody, form_values, team_keys
+from .form_input import DayText, Slug, StrictBody, team_keys
 
-_NAMES = {
-    "for_playing": "marks.participation",
-    "for_place": "marks.rank",
-    "for_points": "marks.points",
-    "for_baselines": "marks.baselines_beaten",
-    "maximum": "marks.maximum",
-    "source": "",
-}
+_NAMES = {"parts": "marks.parts", "maximum": "marks.maximum", "source": ""}
 """Maps the form's field names to the API's, where they differ."""
-
+_SHORT_KEYS = {
+    "participation": Measure.PARTICIPATION,
+    "baselines_beaten": Measure.BASELINES_BEATEN,
+    "thresholds": Measure.BASELINES,
+    "rank": Measure.RANK,
+    "points": Measure.POINTS,
+}
+"""The measure of each short key in `GradingMarks`, in the order of the parts that they build."""
 
 WEIGHT = (
     "The relative weight in the total, or 0 for none. The default is 1 while all columns have 1."
@@ -154,31 +155,51 @@ def validated_rules(body: NewGrading, grading: Grading) -> tuple[dict[str, Any],
     """Return the arguments for `grading_services.save`, and the page's doubts about them."""
     if body.marks and body.marks.parts is not None:
         grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
-    blank, names = GradingForm(None, grading=grading, needs_weight=False), dict(_NAMES)
-    given = {"baselines": blank.playing, **_inherited(grading)}
-    given |= body.model_dump(exclude_none=True, exclude={"marks", "reprices", "confirm"})
-    if body.baselines is not None:
-        given["baselines"] = team_keys(grading.course, "baselines", body.baselines)
+    blank = GradingForm(None, grading=grading, needs_weight=False)
     marks = body.marks or _default_marks(blank)
-    numbers = marks.model_dump(exclude={"parts", "thresholds"}, exclude_none=True)
-    given |= {f"marks.{key}": one for key, one in numbers.items() if one or not marks.parts}
-    keys = team_keys(grading.course, "marks.thresholds", marks.thresholds)
-    for key, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
-        names[f"threshold_{key}"] = f"marks.thresholds.{slug}"
-        given[f"marks.thresholds.{slug}"] = value
-    values = form_values(given, names)
+    values, names = _editor_values(marks, grading)
+    values |= {"baselines": blank.initial["baselines"] or blank.playing, **_inherited(grading)}
+    values |= body.model_dump(exclude_none=True, exclude={"marks", "reprices", "confirm"})
+    if body.baselines is not None:
+        values["baselines"] = team_keys(grading.course, "baselines", body.baselines)
     # The form has no fields for baselines that did not play, and would ignore such values.
-    absent = [f"threshold_{key}" for key in keys if key not in blank.baseline_names]
-    absent += [] if blank.baseline_names else ["for_baselines", "baselines", "confidence"]
-    if missing := list(filter(values.get, absent)):
+    absent = [name for name in names if name.startswith("threshold_") and name not in blank.fields]
+    absent += [] if blank.baseline_names else ["baselines", "confidence"]
+    missing = [names.get(name, name) for name in absent if values.get(name)]
+    if marks.baselines_beaten and not blank.baseline_names:
+        missing.insert(0, "marks.baselines_beaten")
+    if missing:
         message = "This needs a baseline that takes part in the tournament."
-        raise invalid(*((names.get(name, name), message) for name in missing))
+        raise invalid(*((name, message) for name in missing))
     unchanged = {name: blank.initial[name] for name in ("name", "source")}
     form = GradingForm(unchanged | values, grading=grading, needs_weight=False)
     form.asks_about_doubts = False  # A script answers them with `confirm`.
     form.fields["baselines"].error_messages["invalid_choice"] = _NOT_A_BASELINE
     cleaned_data(form, names)
     return form.settings, form.doubts
+
+
+def _editor_values(marks: GradingMarks, grading: Grading) -> tuple[dict[str, Any], dict[str, str]]:
+    """Return the inputs of the marks editor, and the API's names for the form's fields.
+
+    The inputs have the parts of `grading`. A short key replaces the first part with its measure.
+    """
+    texts = list(map(PartText.of, grading.scheme.parts))
+    names = _NAMES | ({} if texts else {"parts": "marks.points"})
+    given = {f"threshold_{team}": float(one) for team, one in grading.threshold_marks.items()}
+    keys = team_keys(grading.course, "marks.thresholds", marks.thresholds)
+    for team, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
+        given[f"threshold_{team}"], names[f"threshold_{team}"] = value, f"marks.thresholds.{slug}"
+    for key, measure in _SHORT_KEYS.items():
+        at = next((at for at, text in enumerate(texts) if text.measure is measure), len(texts))
+        if measure is Measure.BASELINES:
+            if at == len(texts) and any(marks.thresholds.values()):
+                texts.append(PartText(measure))
+        elif value := getattr(marks, key):
+            texts[at : at + 1] = [PartText(measure, {"brief": "1"})]
+            given[f"part_{at}_marks"] = value
+            names[f"part_{at}_marks"] = names[f"part_{at}_measure"] = f"marks.{key}"
+    return {**dict(input_values(texts)), **given, "maximum": marks.maximum}, names
 
 
 def _inherited(grading: Grading) -> dict[str, Any]:

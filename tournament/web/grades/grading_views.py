@@ -31,8 +31,8 @@ from .views import get_grading, render_grades_tab
 @requires(Resource.MANAGE)
 def new(request: SignedInRequest) -> HttpResponse:
     """Create a grading for any tournament, with the rules of the grading in `?copy=PK`."""
-    if request.method != "POST" and not request.GET.get("copy"):
-        return redirect("tournaments:create")
+    if not request.GET.get("copy"):
+        raise Http404
     return _add(request, Grading(course=course_of(request)))
 
 

@@ -188,8 +188,8 @@ class MarksForm(PartsForm, LateRateFields):
         if self.errors:
             self.settings = {}
             return
-        others = data.keys() & {one.name for one in Grading._meta.fields} - {"parts", "baselines"}
-        self.settings |= {name: data[name] for name in others if not name.startswith("for_")}
+        others = data.keys() & {one.name for one in Grading._meta.fields} - {"parts"}
+        self.settings |= {name: data[name] for name in others}
         if self.run_days is not None:
             self._check_runs(set(self.run_days))
 

@@ -65,7 +65,7 @@ class _RankField(forms.CharField):
 class PartFields:
     """The form fields of one part of a marking scheme. Templates look them up as `part[key]`.
 
-    Two inputs are fields of `form` itself, because earlier releases post their names: the marks for
+    Two inputs are fields of `form` itself, because a scheme has them at most once: the marks for
     the best baseline, and the list of baselines that share marks.
     """
 
@@ -160,7 +160,7 @@ class PartFields:
 
     def _measured(self, values: Mapping[str, Any], data: Mapping[str, Any]) -> Part:
         if self.measure is Measure.BASELINES:
-            return best_baseline(threshold_marks(data, self.names))
+            return best_baseline(_threshold_marks(data, self.names))
         if self.measure is Measure.BASELINES_BEATEN:
             part = in_proportion(self.measure, values["marks"] or ZERO)
             return replace(part, baselines=tuple(data.get("baselines", ())))
@@ -214,5 +214,5 @@ class PartFields:
         return fields
 
 
-def threshold_marks(data: Mapping[str, Any], names: Names) -> dict[int, Decimal]:
+def _threshold_marks(data: Mapping[str, Any], names: Names) -> dict[int, Decimal]:
     return {team: marks for team in names if (marks := data.get(f"threshold_{team}"))}

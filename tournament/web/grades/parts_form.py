@@ -11,7 +11,6 @@ from typing import Any
 from django import forms
 from django.db.models import Q
 
-from tournament.classroom.grades import stored_parts
 from tournament.classroom.grades.grading_texts import plans
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.team_marks import baseline_names
@@ -32,22 +31,16 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.form_fields import FastCheckboxSelect
 
-from .part_fields import NumberField, PartFields, threshold_marks
+from .part_fields import NumberField, PartFields
 from .part_text import PartText, input_values, read_texts
 
 _SCALE, _KEEP = "scale", "keep"
-_RELEASED_FIELDS = {
-    name: one for name, one in stored_parts.MEASURES.items() if name != "thresholds"
-}
 
 
 class PartsForm(forms.Form):
     """After validation, `settings` has the values for `grading_services.save`.
 
     The editor's buttons post `preview=ACTION:VALUE`, which changes the parts and saves nothing.
-
-    The API and the forms of earlier releases send no `parts` field, and one `for_*` field for each
-    kind of marks. Each such field replaces the part of its kind, and the other parts are kept.
 
     `plan` is given if the tournament is being created, and otherwise follows from `source`.
     """
@@ -77,16 +70,15 @@ class PartsForm(forms.Form):
         self.settings: dict[str, Any] = {}
         self.problems: list[str] = []
         self.asks_about_scaling = False
-        self.is_from_editor = self.was_posted("parts")
         self.initial["parts"], self._scheme = "1", grading.scheme
         self.baseline_names = _offered_baselines(grading)
-        self._add_released_fields()
+        self._add_baseline_fields()
         if not (self.is_bound or grading.pk or self._scheme.parts):
             self._scheme = replace(self._scheme, parts=templates.suggested(self.playing))
         texts = self._show(self._scheme.parts, self.initial)
         self.initial.update(input_values(texts))
         if self.is_bound:
-            texts = self._bind(texts)
+            texts = self._bind()
         self.part_fields = [
             PartFields(self, number, text, self.baseline_names) for number, text in enumerate(texts)
         ]
@@ -147,11 +139,12 @@ class PartsForm(forms.Form):
 
     def clean(self) -> None:
         before = set(self.errors) & self.own_fields
-        read = [(one, one.read(self.cleaned_data)) for one in self.part_fields]
+        read = [(one, self._read_part(one)) for one in self.part_fields]
         # As in a sum, a single number that is blank or 0 adds nothing.
         parts = [part for one, part in read if part and (part.most or not one.is_brief)]
         if not before and all(part for _, part in read):
-            self._check(self._with_released_fields(parts), read)
+            confidence = self.cleaned_data.get("confidence", self.grading.confidence)
+            self._check(Scheme(tuple(parts), self.cleaned_data["maximum"], confidence), read)
             self._apply_scaling()
         self.problems = [
             f"{self.fields[name].label}: {errors[0]}"
@@ -164,13 +157,10 @@ class PartsForm(forms.Form):
     @property
     def own_fields(self) -> set[str]:
         """The names of the fields that make up `scheme`."""
-        starts = ("part", "threshold_", "for_", "baselines", "maximum")
+        starts = ("part", "threshold_", "baselines", "maximum")
         return {name for name in self.fields if name.startswith(starts)}
 
-    def _add_released_fields(self) -> None:
-        for name, measure in _RELEASED_FIELDS.items():
-            if self.was_posted(name):
-                self.fields[name] = NumberField(LABELS[measure])
+    def _add_baseline_fields(self) -> None:
         for team, label in self.baseline_names.items():
             self.fields[f"threshold_{team}"] = NumberField(label)
         self.fields["baselines"] = forms.TypedMultipleChoiceField(
@@ -194,15 +184,10 @@ class PartsForm(forms.Form):
                     )
         return list(map(PartText.of, parts))
 
-    def _bind(self, stored: list[PartText]) -> list[PartText]:
+    def _bind(self) -> list[PartText]:
         """Rewrite the posted data, so that it has exactly the parts that the form will show."""
         prefix, data = self.add_prefix(""), self.data.copy()  # type: ignore[attr-defined]
-        texts = read_texts(data, prefix) if self.is_from_editor else stored
-        if not self.is_from_editor:
-            for name in self.initial.keys() & self.own_fields - {"baselines", "parts"}:
-                if name in self.fields and not self.was_posted(name):
-                    data[prefix + name] = self.initial[name] or ""
-        texts = self._edited(texts, data)
+        texts = self._edited(read_texts(data, prefix), data)
         for name in [name for name in data if name.startswith(f"{prefix}part_")]:
             del data[name]
         for name, value in (("parts", "1"), *input_values(texts)):
@@ -231,24 +216,12 @@ class PartsForm(forms.Form):
                 data.pop(f"{prefix}threshold_{team}", None)
         return texts
 
-    @cached_property
-    def _released_values(self) -> dict[str, Any]:
-        data = self.cleaned_data
-        worth = threshold_marks(data, self.baseline_names)
-        values = {name: data[name] or Decimal() for name in _RELEASED_FIELDS if name in data}
-        return values | {
-            "baselines": data["baselines"],
-            "thresholds": [[team, plain(one)] for team, one in worth.items()],
-        }
-
-    def _with_released_fields(self, parts: Sequence[Part]) -> Scheme:
-        values = dict(self._released_values)
-        shown = next((part for part in parts if part.measure is Measure.BASELINES), None)
-        if shown and (shown.most or self.is_from_editor):
-            del values["thresholds"]
-        data = self.cleaned_data
-        maximum, confidence = data["maximum"], data.get("confidence", self.grading.confidence)
-        return Scheme(stored_parts.with_fields(parts, values), maximum, confidence)
+    def _read_part(self, fields: PartFields) -> Part | None:
+        """Return the entered part. Baselines with equal, unchanged marks keep the stored order."""
+        part, stored = fields.read(self.cleaned_data), self.grading.threshold_marks
+        if part and part.measure is Measure.BASELINES and part.baseline_marks == stored:
+            return replace(part, baselines=tuple(stored))
+        return part
 
     def _check(self, scheme: Scheme, read: Sequence[tuple[PartFields, Part | None]]) -> None:
         self._scheme = scheme
@@ -262,7 +235,7 @@ class PartsForm(forms.Form):
     def _scaled_sum(self) -> Decimal | None:
         """The parts' total scaled to the new maximum, or None if the parts need no scaling."""
         old, new = self.grading.scheme, self._scheme
-        if not (self.grading.pk and self.is_from_editor and old.most and new.reachable):
+        if not (self.grading.pk and old.most and new.reachable):
             return None
         wanted = rounded(old.reachable * new.most / old.most)
         return None if new.most == old.most or new.reachable in (wanted, new.most) else wanted
@@ -290,27 +263,21 @@ class PartsForm(forms.Form):
         self, problem: SchemeProblem, read: Sequence[tuple[PartFields, Part | None]]
     ) -> Iterator[str]:
         """Yield the names of the fields that could show `problem` as an error, best first."""
-        parts = self._scheme.parts
         if problem.part is None:
-            yield "for_points" if "for_points" in self.fields and not parts else problem.key
+            yield problem.key
             return
-        part = parts[problem.part]
+        part = self._scheme.parts[problem.part]
         if problem.key == "baselines" and part.measure is Measure.BASELINES:
             yield f"threshold_{problem.item}"
         if problem.key == "baselines" and part.measure is Measure.BASELINES_BEATEN:
             yield "baselines"
         yield from (fields.field_for(problem, part) for fields, own in read if own is part)
-        yield from (name for name, measure in _RELEASED_FIELDS.items() if measure is part.measure)
 
     def _stored_values(self) -> dict[str, Any]:
         """Return the fields to save. Omitting unchanged parts preserves their explanations."""
         grading, scheme = self.grading, self._scheme
-        if not self.is_from_editor and grading.parts is None:
-            values = self._released_values
-        elif grading.pk and scheme.parts == grading.scheme.parts:
-            values = {}
-        else:
-            values = Grading.fields_for(scheme.parts)
+        is_unchanged = grading.pk and scheme.parts == grading.scheme.parts
+        values = {} if is_unchanged else Grading.fields_for(scheme.parts)
         return {**values, "maximum": scheme.maximum}
 
 

@@ -6,6 +6,7 @@ import pytest
 from django.utils import timezone
 
 from pacman_engine.cli.local.new import starter
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, enter_teams, make_tournament
 from tournament.domain.agents.models import Agent, Check
 from tournament.domain.tournaments.models import LateChoice
@@ -35,7 +36,7 @@ def open_window(name, teams):
         name, state="finished", submissions_close_at=now - HOUR, late_until=now + HOUR
     )
     enter_teams(cup, teams)
-    cup.gradings.create(name=name, for_playing=10, late_penalty=35)
+    cup.gradings.create(name=name, parts=parts_of(participation=10), late_penalty=35)
     return cup
 
 

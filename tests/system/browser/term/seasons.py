@@ -7,6 +7,7 @@ from datetime import date, time
 from functools import partial
 
 from tests.seed_site import PASSWORD
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.simulated_term import (
@@ -82,7 +83,7 @@ def _league(weekdays: list[int], last_day: date, **pattern: object) -> Series:
     series = create_series(
         course=course, name="Weekly league", shown_until=HIDDEN, pattern=pattern, **dates
     )
-    marks = {"for_points": 70, "for_playing": 30, "best_runs": 3, "late_penalty": 10}
+    marks = {"parts": parts_of(points=70, participation=30), "best_runs": 3, "late_penalty": 10}
     course.gradings.create(name="League", series=series, weight=1, **marks)
     course.gradings.create(name="Report", manual_maximum=20, weight=1)
     return series

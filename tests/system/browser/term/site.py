@@ -18,6 +18,7 @@ import django
 import time_machine
 
 from tests.seed_site import PASSWORD
+from tests.tournament.classroom.marks.schemes import parts_of
 
 DEADLINE = datetime(2027, 3, 2, 12, tzinfo=UTC)
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
@@ -117,8 +118,10 @@ class Term:
             shown_until=HIDDEN,
             public_at=DEADLINE + 41 * DAY,
         )
-        course.gradings.create(name="League", series=league, for_points=100, best_runs=3, weight=2)
-        course.gradings.create(name="Final", tournament=final, for_place=100, weight=1)
+        course.gradings.create(
+            name="League", series=league, parts=parts_of(points=100), best_runs=3, weight=2
+        )
+        course.gradings.create(name="Final", tournament=final, parts=parts_of(rank=100), weight=1)
         course.gradings.create(name="Report", manual_maximum=20, weight=1)
         self.students_submit()
         self.play_league()

@@ -11,6 +11,7 @@ import django
 
 from tests.system.browser.term import site
 from tests.system.browser.term.site import DAY, DEADLINE, HOUR
+from tests.tournament.classroom.marks.schemes import parts_of
 
 TEAMS = {
     "Alder": ("Ana Alt", "Ben Berg", "Cy Chen"),
@@ -83,7 +84,7 @@ class SmallCourse(site.Term):
             also=[str((DEADLINE + 7 * week * DAY).date()) for week in range(5)],
             pattern={"layouts": LAYOUTS, "length": 24, "rounds": 1},
         )
-        rules = {"for_playing": 40, "for_points": 60, "best_runs": 3, "weight": 1}
+        rules = {"parts": parts_of(participation=40, points=60), "best_runs": 3, "weight": 1}
         self.league = Grading.objects.create(
             course=course, series=series, name=series.name, **rules
         )

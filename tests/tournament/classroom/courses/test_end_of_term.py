@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import (
     add_agent,
     enter_teams,
@@ -54,13 +55,15 @@ def test_archiving_warns_about_an_open_extension(owner, cup, bobs_team):
 
 
 def test_archiving_warns_about_unpublished_grades_and_changes(owner, cup):
-    grading = Grading.objects.create(tournament=cup, name="Contest", for_playing=5)
+    grading = Grading.objects.create(
+        tournament=cup, name="Contest", parts=parts_of(participation=5)
+    )
     assert warns_about(owner, grading)
     Grading.objects.update(published_at=timezone.now())
     for grade in calculate_grades(grading):
         grade.save()
     assert not warns_about(owner, grading)
-    Grading.objects.update(for_playing=6)
+    Grading.objects.update(parts=parts_of(participation=6))
     assert warns_about(owner, grading)
 
 

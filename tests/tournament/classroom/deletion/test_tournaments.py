@@ -10,6 +10,7 @@ from icalendar import Calendar
 
 from pymw_bridge.boinc.validation.daemon import Daemon
 from tests.tournament.classroom.deletion.rows import all_rows, fill_tournament
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_gifs, make_played_tournament, make_tournament
 from tests.tournament.pipeline.job_results import made_up_result
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -188,7 +189,7 @@ def test_a_tournament_of_an_archived_course_is_refused(course, staff, ada):
 
 def test_a_graded_tournament_is_refused_until_no_grade_comes_from_it(course, staff, bob):
     cup = make_played_tournament(2)
-    grading = Grading.objects.create(tournament=cup, name="Project", for_points=1)
+    grading = Grading.objects.create(tournament=cup, name="Project", parts=parts_of(points=1))
     assert grading.get_absolute_url() in delete(staff, cup).text
     with transaction.atomic():
         person = lock(course).enrolments.get(user=bob)
@@ -216,7 +217,9 @@ def test_an_unplayed_tournament_takes_only_an_empty_column_with_it(
     course, nightly, staff, bob, repeats, has_override
 ):
     source = {"series": nightly.series} if repeats else {"tournament": make_tournament()}
-    column = Grading.objects.create(course=course, name="Project", for_points=10, **source)
+    column = Grading.objects.create(
+        course=course, name="Project", parts=parts_of(points=10), **source
+    )
     if has_override:
         person = course.enrolments.get(user=bob)
         staff.post(f"/gradings/{column.pk}/students/{person.pk}/", {"cell": "EX", "seen": ""})
@@ -251,7 +254,7 @@ def test_runs_that_a_scheme_uses_are_refused(course, nightly, staff, clock):
         play_to_completion()
     first, second, third, _draft = nightly.series.nights.order_by("night")
     Grading.objects.create(course=course, series=nightly.series, first_day=third.night)
-    Grading.objects.create(tournament=third, for_baselines=1, nights=2)
+    Grading.objects.create(tournament=third, parts=parts_of(baselines_beaten=1), nights=2)
     assert [delete(staff, run).status_code for run in (third, second, first)] == [422, 422, 302]
 
 

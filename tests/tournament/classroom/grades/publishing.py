@@ -8,7 +8,9 @@ from django.contrib.messages import get_messages
 from tournament.classroom import due_releases
 from tournament.classroom.grades import calculated, selectors, services
 from tournament.classroom.grades.models import Grading
+from tournament.classroom.marks.document import read_parts
 from tournament.domain.agents.models import Team
+from tournament.web.grades.part_text import PartText, input_values
 
 
 def page_of(grading, target):
@@ -27,6 +29,11 @@ def override(client, grading, target, value, kind="set", **fields):
 def remove_override(client, grading, target):
     url = page_of(grading, target)
     return client.post(url, {"remove": client.get(url).context["version"]})
+
+
+def editor_inputs(parts):
+    """Return what the marks editor posts for a value of `Grading.parts`, without any baselines."""
+    return dict(input_values([PartText.of(part) for part in read_parts(parts, int)]))
 
 
 def save_marks(client, url, form):

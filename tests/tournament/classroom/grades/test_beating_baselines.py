@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_jobs, play_to_completion
@@ -33,7 +34,9 @@ def played(teams, upset=False, **options):
 
 
 def grade_of(team, tournament, baseline, **rules):
-    grading = Grading(tournament=tournament, thresholds=[[baseline.pk, "70"]], **rules)
+    grading = Grading(
+        tournament=tournament, **{"parts": parts_of(thresholds={baseline.pk: 70})} | rules
+    )
     return next(one for one in calculate_grades(grading) if one.entry.team == team)
 
 
@@ -45,7 +48,8 @@ def test_winning_every_pairing_beats_a_baseline_however_narrowly(team, baseline)
         f"Best baseline beaten: 70 of 70 marks. The team beat “{baseline}” by winning more"
         f" pairings than it lost ({baseline}: won 1, lost 0)."
     )
-    assert grade_of(team, cup, baseline, for_baselines=10, baselines=[baseline.pk]).value == 80
+    both = parts_of(baselines_beaten=10, baselines=[baseline.pk], thresholds={baseline.pk: 70})
+    assert grade_of(team, cup, baseline, parts=both).value == 80
 
 
 def test_a_tie_is_not_enough_and_annulled_pairings_do_not_count(team, baseline):

@@ -6,6 +6,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated, grading_services
@@ -26,8 +27,8 @@ def grading(rivals, vic):
     (baseline,) = make_baselines(1)
     cup = started_tournament([*rivals, baseline])
     play_to_completion()
-    parts = {"for_baselines": 50, "for_points": 50, "baselines": [baseline.pk]}
-    Grading.objects.create(tournament=cup, name="Cup", confidence=60, **parts)
+    parts = parts_of(baselines_beaten=50, points=50, baselines=[baseline.pk])
+    Grading.objects.create(tournament=cup, name="Cup", confidence=60, parts=parts)
     return Grading.objects.get()
 
 
@@ -58,7 +59,7 @@ def make_a_student_an_assistant(grading):
 
 
 def change_the_scheme(grading):
-    Grading.objects.update(for_playing=5)
+    Grading.objects.update(parts=[*grading.parts, *parts_of(participation=5)])
 
 
 @pytest.mark.parametrize("is_archived", [False, True])

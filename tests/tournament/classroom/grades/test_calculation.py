@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from tests.tournament import factories
 from tests.tournament.classroom.marks.facts import facts
+from tests.tournament.classroom.marks.schemes import parts_of
 from tournament.classroom.grades import calculation
 from tournament.classroom.grades.basis import MISSED, Basis
 from tournament.classroom.grades.calculation import calculate_grades, is_provisional
@@ -77,7 +78,7 @@ def test_a_series_grades_its_public_runs_between_two_days(league, course):
 def test_earlier_runs_count_only_for_beating_a_baseline(league, course):
     run(course.series.create(name="Other", at=time(12)), 3)
     runs = [run(league, n, shown_until=HIDDEN if n in (3, 5) else None) for n in range(1, 6)]
-    beating = {"for_baselines": 1, "baselines": [1], "nights": 3}
+    beating = {"parts": parts_of(baselines_beaten=1, baselines=[1]), "nights": 3}
     assert graded_days(tournament=runs[3], **beating) == [4, 2]
     assert graded_days(tournament=runs[4], **beating) == [5, 4, 3]
     assert graded_days(tournament=runs[3], nights=3) == [4]
@@ -280,7 +281,10 @@ def results_of(team, sources, **fields):
 def test_beating_a_baseline_takes_more_wins_than_losses(
     teams, baseline, earlier, is_beaten, evidence
 ):
-    pair, beating = [teams[0], baseline], {"for_baselines": 1, "baselines": [baseline.pk]}
+    pair, beating = (
+        [teams[0], baseline],
+        {"parts": parts_of(baselines_beaten=1, baselines=[baseline.pk])},
+    )
     first, last = run(None, 1, pair[:: -1 if earlier == "lost" else 1]), run(None, 2, pair)
     if earlier in ("draw", "void"):
         first.jobs.update(outcome=earlier)
@@ -303,7 +307,12 @@ def test_a_confidence_may_be_reached_exactly_and_by_a_finalist_before_the_final(
     agents = tuple(one.agents.get().pk for one in pair)
     ways = [lambda *two: 80 * (two == agents), lambda *_: 90]
     monkeypatch.setattr(f"{results_by_entry.__module__}.comparisons", lambda runs: runs and ways)
-    found = results_of(teams[0], [cup], for_baselines=1, baselines=[baseline.pk], confidence=needed)
+    found = results_of(
+        teams[0],
+        [cup],
+        parts=parts_of(baselines_beaten=1, baselines=[baseline.pk]),
+        confidence=needed,
+    )
     assert found.verdicts == {baseline.pk: verdict}
 
 

@@ -10,6 +10,7 @@ from django.utils.html import strip_tags
 
 from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, page_of, release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tests.tournament.web.tournaments.form_posts import form_with
@@ -39,7 +40,7 @@ def cup(rivals, vic):
     tournament = started_tournament(list(rivals))
     play_to_completion()
     column = Grading.objects.create(
-        tournament=tournament, name="Cup", for_playing=60, for_place=40, weight=1
+        tournament=tournament, name="Cup", parts=parts_of(participation=60, rank=40), weight=1
     )
     calculated.refresh(column)
     return column
@@ -163,7 +164,7 @@ def test_an_excuse_is_never_exported_or_charted_as_zero(staff, cup, report, eve,
 def test_the_result_beneath_an_excuse_is_not_lowered(staff, cup, ada, eve):
     release(cup, ada)
     type_into(staff, cup, eve, "EX")
-    Grading.objects.update(for_playing=30, for_place=70)
+    Grading.objects.update(parts=parts_of(participation=30, rank=70))
     release(cup, ada)
     assert str(cup.grades.get(person__user=eve)) == "Excused"
     assert type_into(staff, cup, eve, "")[2] == "Excused → 60.00"

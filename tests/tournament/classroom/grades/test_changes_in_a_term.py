@@ -17,6 +17,7 @@ from tests.tournament.classroom.grades.publishing import (
     remove_override,
     todo_items,
 )
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
 from tests.tournament.simulated_term import DAY, play_quickly, play_to_completion, utc
@@ -59,7 +60,7 @@ def league(staff, course, rivals):
     series = schedule.create_series(
         course=course, name="League", at=utc("2026-11-05 12:00").time(), also=DAYS, pattern=pattern
     )
-    rules = {"for_playing": 40, "for_points": 60, "best_runs": 3, "weight": 1}
+    rules = {"parts": parts_of(participation=40, points=60), "best_runs": 3, "weight": 1}
     return Grading.objects.create(course=course, series=series, name="League", **rules)
 
 
@@ -95,7 +96,9 @@ def marked(report, staff, clock, bobs_team, eves_team, vic):
 def cup(staff, rivals):
     tournament = started_tournament(rivals)
     play_to_completion(play_quickly)
-    return Grading.objects.create(tournament=tournament, name="Cup", for_playing=100, weight=1)
+    return Grading.objects.create(
+        tournament=tournament, name="Cup", parts=parts_of(participation=100), weight=1
+    )
 
 
 def move(user, team):
@@ -140,7 +143,7 @@ def test_a_provisional_grade_follows_the_results_down_and_says_so(
         assert item["grade"]["is_provisional"] == is_told == is_sent == is_exported == (week < 2)
         seen.append(item["grade"]["value"])
     assert seen == [100, 70, 60]
-    Grading.objects.update(for_playing=10, for_points=90)
+    Grading.objects.update(parts=parts_of(participation=10, points=90))
     assert publish(staff, league)["bob"] == 60
     assert publish(staff, league, lower="all")["bob"] == 40
 
@@ -299,7 +302,9 @@ def test_everyone_who_is_not_in_a_final_of_the_top_teams_gets_0(cup, staff, riva
         [], name="Final", system="knockout", top=2, seeded_from=cup.tournament.slug
     )
     play_to_completion(play_quickly)
-    column = Grading.objects.create(tournament=final, name="Final", for_playing=10)
+    column = Grading.objects.create(
+        tournament=final, name="Final", parts=parts_of(participation=10)
+    )
     entry = final.entries.get(team=rivals[1])
     entry_controls.remove_entry(entry=entry, state="withdrawn", reason="", actor=None)
     play_to_completion(play_quickly)
@@ -354,7 +359,7 @@ def test_grades_are_out_of_date_exactly_while_they_differ(cup, staff, eve, rival
     assert is_out_of_date()
     entry_controls.reinstate(entry=entry, actor=None)
     assert not is_out_of_date()
-    Grading.objects.update(for_place=10)  # no event records this
+    Grading.objects.update(parts=parts_of(participation=100, rank=10))  # no event records this
     assert is_out_of_date()
 
 

@@ -8,7 +8,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from xlsxwriter import Workbook
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import save_marks
+from tests.tournament.classroom.grades.publishing import editor_inputs, save_marks
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades.calculation import calculate_grades
@@ -35,7 +36,7 @@ def grading(rivals):
     Enrolment.objects.filter(user__username="bob").update(login="bob")
     cup = started_tournament([*rivals, *make_baselines(1)])
     play_to_completion()
-    return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
+    return Grading.objects.create(tournament=cup, name="Cup", parts=parts_of(participation=18))
 
 
 class Page:
@@ -202,7 +203,10 @@ def test_the_instructions_give_each_column_its_own_target_in_moodle(upload):
 
 def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, ada):
     client, url = client_of(ada), f"/gradings/{grading.pk}/edit/"
-    parts = {"for_baselines": 0, "for_place": "12,5", "for_points": "0,5", "for_playing": "25.000"}
-    save_marks(client, url, {"name": "Cup", "confidence": 90, **parts})
+    form = editor_inputs(parts_of(participation=1, rank=1, points=1))
+    form |= {"part_0_marks": "25.000", "part_1_marks": "12,5", "part_2_marks": "0,5"}
+    save_marks(
+        client, url, {"name": "Cup", "source": f"tournament-{grading.tournament_id}", **form}
+    )
     assert Grading.objects.get().most == 38
     assert "out of 38<" in client.get(url).text

@@ -7,6 +7,7 @@ import pytest
 
 from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, page_of, preview, publish
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grading
@@ -28,7 +29,11 @@ def grading(course, rivals):
         started_tournament(rivals, name=f"Run {day}", series=series, night=date(2026, 10, day))
         play_to_completion()
     return Grading.objects.create(
-        course=course, series=series, name="Weekly", best_runs=2, for_points=80, for_playing=20
+        course=course,
+        series=series,
+        name="Weekly",
+        best_runs=2,
+        parts=parts_of(points=80, participation=20),
     )
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.tournament.classroom.grades.publishing import override, page_of, publish, release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tests.tournament.web.api.clients import api_client, problem_of
@@ -21,8 +22,10 @@ def cup(rivals):
     absent.save()
     tournament = started_tournament([*rivals, played])
     play_to_completion()
-    marks = [[played.pk, "5"], [absent.pk, "10"]]
-    return Grading.objects.create(tournament=tournament, name="Cup", thresholds=marks)
+    marks = {played.pk: 5, absent.pk: 10}
+    return Grading.objects.create(
+        tournament=tournament, name="Cup", parts=parts_of(thresholds=marks)
+    )
 
 
 def test_marks_that_nobody_could_earn_stop_every_way_to_release(cup, ada, bob, client_of):
@@ -41,7 +44,7 @@ def test_a_confirmation_covers_only_the_baseline_that_it_named(cup, ada):
     with pytest.raises(Unconfirmed) as first:
         release(cup, ada)
     (later,) = make_baselines(1, "Later")
-    cup.thresholds.append([later.pk, "20"])
+    cup.parts = parts_of(thresholds=cup.threshold_marks | {later.pk: 20})
     cup.save()
     with pytest.raises(Unconfirmed) as second:
         release(cup, ada)
@@ -50,7 +53,8 @@ def test_a_confirmation_covers_only_the_baseline_that_it_named(cup, ada):
 
 
 def test_only_a_script_must_confirm_changes_to_released_grades(cup, ada, bob, eve, client_of):
-    Grading.objects.update(thresholds=cup.thresholds[:1])
+    played, _ = cup.threshold_marks
+    Grading.objects.update(parts=parts_of(thresholds={played: 5}))
     staff, api, path = client_of(ada), api_client(ada), f"/gradings/{cup.pk}/publish"
     assert post(api, path).status_code == post(api, path).status_code == 200
     override(staff, cup, bob, 3)

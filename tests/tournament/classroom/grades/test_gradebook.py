@@ -12,6 +12,7 @@ from django.utils import timezone
 from python_calamine import CalamineWorkbook
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
 from tournament.classroom.grades import calculated
@@ -47,13 +48,15 @@ def cup(rivals, vic):
 @pytest.fixture
 def rank(cup):
     """A scheme in which bob has 20 of 20, eve has 0, and vic has no grade."""
-    return make_grading("Rank", tournament=cup, for_place=20, weight=60)
+    return make_grading("Rank", tournament=cup, parts=parts_of(rank=20), weight=60)
 
 
 @pytest.fixture
 def entry(cup, rank):
     """A scheme in which bob and eve have 5 of 5, and vic has 0."""
-    return make_grading("Entry", tournament=cup, for_playing=5, absent_get_zero=True, weight=40)
+    return make_grading(
+        "Entry", tournament=cup, parts=parts_of(participation=5), absent_get_zero=True, weight=40
+    )
 
 
 def make_grading(name, **fields):
@@ -178,7 +181,7 @@ def test_queries_do_not_grow_with_students_or_schemes(staff, entry, cup, make_us
     before = count()
     for number in range(55):
         make_user(f"student{number}")
-    make_grading("More", tournament=cup, for_points=3, absent_get_zero=True)
+    make_grading("More", tournament=cup, parts=parts_of(points=3), absent_get_zero=True)
     assert count() == before
     assert len(names(staff) + names(staff, page=2)) == 58
 
@@ -191,7 +194,7 @@ def test_a_missing_grade_leaves_no_total_and_is_explained(staff, entry):
 
 
 def test_an_unplayed_scheme_is_left_out_of_everyones_total(staff, rank):
-    make_grading("Final", for_points=10, weight=40)
+    make_grading("Final", parts=parts_of(points=10), weight=40)
     row = table(staff)["bob"]
     assert (row["total"], row["total_out_of"]) == ("60.0", "60.0")
     page, rows = export_total(staff)
@@ -203,7 +206,7 @@ def test_an_unplayed_scheme_is_left_out_of_everyones_total(staff, rank):
 @pytest.mark.database
 @pytest.mark.parametrize("is_published", [False, True])
 def test_an_override_in_an_unplayed_scheme_changes_no_total(staff, rank, eve, is_published):
-    final = make_grading("Final", for_points=10, weight=40)
+    final = make_grading("Final", parts=parts_of(points=10), weight=40)
     before = totals(staff), sorting_totals(staff), names(staff, show="missing")
     override(final, 5, eve)
     if is_published:
@@ -214,7 +217,7 @@ def test_an_override_in_an_unplayed_scheme_changes_no_total(staff, rank, eve, is
 
 
 def test_a_scheme_of_overrides_counts_once_most_students_have_a_grade(staff, cup, bob, eve):
-    report = make_grading("Report", for_points=10, weight=100)
+    report = make_grading("Report", parts=parts_of(points=10), weight=100)
     override(report, 5, eve)
     override(report, 8, bob)
     assert totals(staff) == {"bob": "80.0", "eve": "50.0", "vic": ""}
@@ -222,7 +225,7 @@ def test_a_scheme_of_overrides_counts_once_most_students_have_a_grade(staff, cup
 
 
 def test_published_results_count_after_the_calculated_grades_are_gone(staff, cup, eve):
-    grading = make_grading("Rank", tournament=cup, for_place=20, weight=100)
+    grading = make_grading("Rank", tournament=cup, parts=parts_of(rank=20), weight=100)
     publish(staff, grading)
     with transaction.atomic():
         lock(grading.course)
@@ -232,8 +235,10 @@ def test_published_results_count_after_the_calculated_grades_are_gone(staff, cup
 
 
 def test_half_a_hundredth_is_rounded_up(staff, cup, bob):
-    grading = make_grading("Thirds", tournament=cup, for_place=30, weight=Decimal("16.5"))
-    make_grading("Final", for_points=10, weight=Decimal("83.5"))
+    grading = make_grading(
+        "Thirds", tournament=cup, parts=parts_of(rank=30), weight=Decimal("16.5")
+    )
+    make_grading("Final", parts=parts_of(points=10), weight=Decimal("83.5"))
     override(grading, Decimal("0.1"), bob)  # adds exactly 0.055
     assert (totals(staff)["bob"], sorting_totals(staff)) == ("0.06", [0, 0.06])
 
@@ -269,7 +274,7 @@ def test_invalid_weights_save_nothing(staff, rank, entry, weights):
 
 
 def test_three_equal_weights_give_three_equal_parts(staff, rank, entry, cup):
-    third = make_grading("Third", tournament=cup, for_playing=7)
+    third = make_grading("Third", tournament=cup, parts=parts_of(participation=7))
     save_weights(staff, {rank: 1, entry: 1, third: 1})
     assert totals(staff) == {"bob": "100.0", "eve": "66.67", "vic": ""}
     assert sorting_totals(staff) == [66.67, 100]
@@ -325,7 +330,7 @@ def test_totals_are_not_exported_from_outdated_calculated_grades(staff, entry):
 def test_downloads_keep_names_as_text_and_schemes_of_one_name_apart(staff, cup, bob):
     Enrolment.objects.filter(user=bob).update(first_name="=1+1")
     for _ in range(2):
-        make_grading("=<b>Cup", tournament=cup, for_playing=5)
+        make_grading("=<b>Cup", tournament=cup, parts=parts_of(participation=5))
     row = table(staff)["'=1+1"]
     assert [value for key, value in row.items() if key.startswith("'=<b>Cup")] == ["5.0", "5.0"]
     book = CalamineWorkbook.from_filelike(
@@ -350,8 +355,8 @@ def test_a_student_sees_a_total_of_published_grades_only(staff, rank, entry, cup
 
 
 def test_a_student_sees_a_shown_scheme_that_has_no_tournament(bob, client_of):
-    make_grading("Final", for_points=17, weight=100, is_shown_to_students=True)
-    make_grading("Secret", for_points=1)
+    make_grading("Final", parts=parts_of(points=17), weight=100, is_shown_to_students=True)
+    make_grading("Secret", parts=parts_of(points=1))
     text = client_of(bob).get(OWN).text
     assert ("Final" in text, "17 marks" in text, "Secret" in text) == (True, True, False)
 

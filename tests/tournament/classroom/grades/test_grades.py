@@ -6,7 +6,8 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import preview, save_marks
+from tests.tournament.classroom.grades.publishing import editor_inputs, preview, save_marks
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -25,9 +26,6 @@ from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls, entry_controls, job_controls
 
-SCHEME_FORM = {"name": "Agent cup", "for_baselines": 40, "for_place": 30, "for_points": 20}
-SCHEME_FORM |= {"for_playing": 10, "confidence": 90}
-
 
 @pytest.fixture
 def staff(client_of, ada):
@@ -38,9 +36,11 @@ def staff(client_of, ada):
 @built_once
 def grading(rivals, staff, vic):
     others, (baseline,) = make_teams(1), make_baselines(1)
-    started_tournament([*rivals, *others, baseline])
+    cup = started_tournament([*rivals, *others, baseline])
     play_to_completion()
-    staff.post("/tournaments/tiny-cup/grades/", SCHEME_FORM | {"baselines": [baseline.pk]})
+    form = editor_inputs(parts_of(participation=10, baselines_beaten=40, rank=30, points=20))
+    form |= {"name": "Agent cup", "source": f"tournament-{cup.pk}", "confidence": 90}
+    staff.post("/tournaments/tiny-cup/grades/", form | {"baselines": [baseline.pk]})
     return Grading.objects.get()
 
 
@@ -61,8 +61,9 @@ def test_grades_are_explained_and_go_to_the_members_who_took_part(grading, eve, 
         "Participation: 10 of 10 marks. The team played with submission v1.",
         "Baselines beaten: 40 of 40 marks. The team beat 1 of 1 baseline with at least 90%"
         " confidence on the layouts played (Baseline 003: 98%).",
-        "Rank: 15 of 30 marks. The team ranked 2nd of 3.",
-        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points.",
+        "Rank: 15 of 30 marks. 2nd of 3 lies between 3rd (0 marks) and 1st (30 marks): 15.00.",
+        "Tournament points: 13.33 of 20 marks. 6 of 9 points (66.7%) lies between 0% (0 marks) and"
+        " 100% (20 marks): 13.33.",
     ]
 
 
@@ -82,7 +83,9 @@ def test_more_scheduled_tournaments_raise_the_confidence_against_a_baseline(cloc
     clock.shift(7 * DAY)
     play_to_completion()
     last = Tournament.objects.latest("night")
-    grading = Grading(tournament=last, for_baselines=10, baselines=keys, confidence=97)
+    grading = Grading(
+        tournament=last, parts=parts_of(baselines_beaten=10, baselines=keys), confidence=97
+    )
     assert values(grading)["eve"] == 0
     grading.nights = 5
     assert values(grading)["eve"] == 10
@@ -153,6 +156,8 @@ def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
 
 
 def test_a_blank_part_of_a_scheme_counts_as_zero(grading, staff):
-    blank = {"for_baselines": "", "for_place": " ", "for_points": "12,5", "for_playing": ""}
-    save_marks(staff, f"/gradings/{grading.pk}/edit/", SCHEME_FORM | blank)
+    form = editor_inputs(parts_of(participation=10, rank=30, points=20))
+    form |= {"name": "Agent cup", "source": f"tournament-{grading.tournament_id}"}
+    blank = {"part_0_marks": "", "part_1_marks": " ", "part_2_marks": "12,5"}
+    save_marks(staff, f"/gradings/{grading.pk}/edit/", form | blank)
     assert Grading.objects.get().most == 12.5

@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import preview, publish
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_to_completion
@@ -54,7 +55,12 @@ def runs(series, rivals):
 
 @pytest.fixture
 def best_two(series):
-    return Grading(course=series.course, series=series, best_runs=2, for_points=80, for_playing=20)
+    return Grading(
+        course=series.course,
+        series=series,
+        best_runs=2,
+        parts=parts_of(points=80, participation=20),
+    )
 
 
 def test_a_series_grade_is_the_average_of_the_best_runs(runs, best_two):
@@ -101,7 +107,10 @@ def test_a_run_from_which_the_team_withdrew_is_missed(runs, best_two, rivals):
 
 def test_a_scheme_without_results_has_no_grades(course, best_two):
     best_two.absent_get_zero = True
-    for grading in (best_two, Grading(course=course, for_points=1, absent_get_zero=True)):
+    for grading in (
+        best_two,
+        Grading(course=course, parts=parts_of(points=1), absent_get_zero=True),
+    ):
         assert (source_tournaments(grading), calculate_grades(grading)) == ([], [])
 
 
@@ -109,8 +118,10 @@ def test_only_the_highest_threshold_reached_counts(rivals):
     weak, weakest = make_baselines(2)
     cup = started_tournament([*rivals, weak, weakest])
     play_to_completion()
-    thresholds = [[weak.pk, "70"], [weakest.pk, "33.33"]]
-    grading = Grading(tournament=cup, for_playing=10, thresholds=thresholds, confidence=60)
+    thresholds = {weak.pk: 70, weakest.pk: Decimal("33.33")}
+    grading = Grading(
+        tournament=cup, parts=parts_of(participation=10, thresholds=thresholds), confidence=60
+    )
     assert (grading.most, values(grading)) == (80, {"bob": 80, "eve": 80})
     entry_controls.remove_entry(entry=weak.entries.get(), state="withdrawn", reason="", actor=None)
     assert values(grading) == {"bob": 43.33, "eve": 43.33}
@@ -123,8 +134,8 @@ def test_a_threshold_needs_the_same_confidence_as_a_beaten_baseline(rivals):
     play_to_completion()
     for confidence, earned in ((90, 70), (99, 0)):
         common = {"tournament": cup, "confidence": confidence}
-        by_threshold = Grading(thresholds=[[baseline.pk, "70"]], **common)
-        by_share = Grading(for_baselines=70, baselines=[baseline.pk], **common)
+        by_threshold = Grading(parts=parts_of(thresholds={baseline.pk: 70}), **common)
+        by_share = Grading(parts=parts_of(baselines_beaten=70, baselines=[baseline.pk]), **common)
         assert values(by_threshold) == values(by_share) == {"bob": earned, "eve": earned}
 
 
@@ -152,7 +163,9 @@ def test_each_started_day_of_lateness_costs_a_share_of_the_maximum(
         tournament=cup, team=rivals[0], until=timezone.now(), is_penalised=is_penalised
     )
     grading = Grading(
-        tournament=Tournament.objects.get(), for_playing=50, late_penalty=Decimal(percent)
+        tournament=Tournament.objects.get(),
+        parts=parts_of(participation=50),
+        late_penalty=Decimal(percent),
     )
     grading.late_penalty_cap = cap
     assert values(grading) == {"bob": expected, "eve": 50}
@@ -167,7 +180,7 @@ def test_grades_follow_the_visibility_of_the_earlier_runs_that_they_use(
     (baseline,) = make_baselines(1)
     unused, earlier, last = (play_run(series, day, [*rivals, baseline]) for day in (1, 2, 3))
     grading = Grading.objects.create(
-        tournament=last, for_baselines=10, baselines=[baseline.pk], nights=2
+        tournament=last, parts=parts_of(baselines_beaten=10, baselines=[baseline.pk]), nights=2
     )
     for run in (unused, earlier):
         controls.set_visibility(tournament=run, actor=None, shown_until=HIDDEN)
@@ -191,8 +204,8 @@ def test_a_series_without_its_baseline_is_refused_and_a_run_without_it_is_named(
 ):
     staff, without = client_of(ada), play_run(series, 1, rivals)
     (baseline,) = make_baselines(1)
-    rules = {"for_baselines": 70, "baselines": [baseline.pk]}
-    rules = {"thresholds": [[baseline.pk, "70"]]} if part == "thresholds" else rules
+    rules = {"parts": parts_of(baselines_beaten=70, baselines=[baseline.pk])}
+    rules = {"parts": parts_of(thresholds={baseline.pk: 70})} if part == "thresholds" else rules
     grading = Grading.objects.create(course=series.course, series=series, **rules)
     assert not publish(staff, grading)
     complete = play_run(series, 2, [*rivals, baseline])

@@ -5,6 +5,7 @@ from datetime import time
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.domain.tournaments.moments import DUE, TICK, at, end
 from tests.tournament.factories import add_agent, enter_teams, make_teams, make_tournament
 from tournament.classroom.grades.results.late_penalties import penalties_of
@@ -79,7 +80,7 @@ def test_after_the_extra_time_only_the_code_that_entered_has_a_penalty(cup, team
 
 
 def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, late):
-    cup.gradings.create(name="Cup", for_playing=50, late_penalty=10)
+    cup.gradings.create(name="Cup", parts=parts_of(participation=50), late_penalty=10)
     assert all(fact in message(late) for fact in ("1 day ", cup.name, "04:59"))
     assert "None" not in message(late)
 
@@ -90,15 +91,16 @@ def test_the_message_has_the_days_the_tournament_and_the_local_deadline(cup, lat
         ([{}], ["10 marks"]),
         ([{"late_penalty_cap": 15}], ["7.5 marks"]),
         ([{"is_shown_to_students": False}], ["10 marks"]),
-        ([{"for_playing": 0}], ["20%"]),
+        ([{"parts": None}], ["20%"]),
         ([{"tournament": None}], []),
         ([{}, {}, {"late_penalty": 0}], ["10 marks"]),
         ([{}, {"late_penalty": 1}], ["10 marks", "1 mark"]),
-        ([{}, {"for_playing": 10}], ["10 marks", "2 marks"]),
+        ([{}, {"parts": parts_of(participation=10)}], ["10 marks", "2 marks"]),
     ],
 )
 def test_the_message_has_the_price_in_each_column(cup, course, team, gradings, prices):
-    shown = {"tournament": cup, "for_playing": 50, "late_penalty": 10, "is_shown_to_students": True}
+    shown = {"tournament": cup, "late_penalty": 10, "is_shown_to_students": True}
+    shown["parts"] = parts_of(participation=50)
     for number, fields in enumerate(gradings):
         course.gradings.create(name=f"Marks {number}", **shown | fields)
     text = message(add_agent(team, uploaded_at=at(26)))

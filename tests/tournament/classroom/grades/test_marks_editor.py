@@ -3,7 +3,8 @@
 import pytest
 
 from tests.tournament.built_once import built_once
-from tests.tournament.classroom.grades.publishing import release, save_marks
+from tests.tournament.classroom.grades.publishing import release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams, make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.scripted_results import play_script
@@ -162,42 +163,35 @@ def test_the_form_names_a_team_whose_matches_do_not_count(staff, cup, rivals):
 
 
 @pytest.mark.database
-def test_a_stored_scheme_stays_released_until_its_marks_change(staff, cup, baselines, ada):
-    fields = {"for_playing": 1, "for_place": 2, "for_points": 3, "for_baselines": 4}
-    fields |= {
-        "baselines": [baselines[1].pk, baselines[0].pk],
-        "thresholds": [[baselines[0].pk, "5"]],
-    }
-    column = Grading.objects.create(tournament=cup, name="Cup", **fields)
+def test_a_converted_scheme_stays_released_until_its_marks_change(staff, cup, baselines, ada):
+    strongest_first = [baselines[1].pk, baselines[0].pk]
+    parts = parts_of(
+        participation=1,
+        baselines_beaten=4,
+        baselines=strongest_first,
+        thresholds=dict.fromkeys(strongest_first, 5),
+        rank=2,
+        points=3,
+    )
+    parts = [part | {"is_converted": True} for part in parts]
+    column = Grading.objects.create(tournament=cup, name="Cup", parts=parts)
     release(column, ada)
     url = f"/gradings/{column.pk}/edit/"
     assert Editor(staff, url).post(name="Renamed").page.status_code == 302
-    assert (
-        Grading.objects.filter(has_unpublished_changes=False, for_place=2).get().name == "Renamed"
-    )
+    saved = Grading.objects.get()
+    assert (saved.name, saved.parts, saved.has_unpublished_changes) == ("Renamed", parts, False)
     Editor(staff, url).post(part_0_marks=11).post()
     released = [one.value + 10 for one in column.grades.order_by("pk")]
     assert [one.value for one in calculated.read(Grading.objects.get())] == released
+    assert not any(part.is_converted for part in Grading.objects.get().scheme.parts)
 
 
 def test_only_a_scheme_that_has_a_confidence_offers_one(staff, cup, baselines):
-    rules = {"tournament": cup, "thresholds": [[baselines[0].pk, "5"]]}
+    rules = {"tournament": cup, "parts": parts_of(thresholds={baselines[0].pk: 5})}
     for confidence in (None, 90):
         column = Grading.objects.create(name="Cup", confidence=confidence, **rules)
         fields = form_with(staff.get(f"/gradings/{column.pk}/edit/"), "parts")
         assert ("confidence" in fields, "nights" in fields) == (bool(confidence), False)
-
-
-def test_a_released_field_changes_only_its_own_part(staff, cup):
-    parts = [CURVE, {"measure": "rank", "steps": [[1, 2]]}]
-    column = Grading.objects.create(tournament=cup, name="Cup", parts=parts, maximum=50)
-    save_marks(
-        staff, f"/gradings/{column.pk}/edit/", {"name": "Cup", "for_place": 0, "for_playing": 7}
-    )
-    column.refresh_from_db()
-    assert ([one.most for one in column.scheme.parts], column.most) == ([10, 7], 50)
-    Grading.objects.update(for_playing=9)
-    assert [one.most for one in Grading.objects.get().scheme.parts] == [10, 9]
 
 
 def test_staff_are_told_at_once_when_marks_lose_their_baseline(staff, baselines):
@@ -277,5 +271,23 @@ def test_the_api_takes_and_returns_parts(cup, baselines, ada):
         ({"parts": [{"measure": "best-baseline", "steps": [["nobody", 3]]}]}, "marks.parts"),
         ({"parts": []}, "marks.parts"),
         ({"parts": [CURVE], "maximum": 9}, "marks.maximum"),
+        ({"parts": [CURVE | {"is_converted": True}]}, "marks.parts.0.is_converted"),
+        ({"parts": [CURVE], "points": -1}, "marks.points"),
     ]:
         assert [one["field"] for one in post(**marks).json()["errors"]] == [field]
+
+
+def test_a_short_key_of_the_api_changes_only_its_own_part(cup, baselines, ada):
+    weak, strong = baselines
+    ladder = {"measure": "best-baseline", "steps": [[weak.slug, 3]], "extra_credit": True}
+    shared = {"measure": "baselines-beaten", "marks": 6, "baselines": [strong.slug]}
+    parts = [{"measure": "rank", "steps": [[1, 2]]}, ladder, shared]
+    marks = {"parts": parts, "rank": 5, "participation": 7, "thresholds": {strong.slug: 4}}
+    path = f"{API}/tournaments/{cup.slug}/gradings"
+    created = api_client(ada).post(path, {"marks": marks}, content_type="application/json")
+    assert created.json()["parts"] == [
+        *parts_of(rank=5),
+        ladder | {"steps": [[weak.slug, 3], [strong.slug, 4]]},
+        shared,
+        *parts_of(participation=7),
+    ]

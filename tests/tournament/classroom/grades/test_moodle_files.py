@@ -7,6 +7,7 @@ from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import override
 from tests.tournament.classroom.grades.test_export import Page
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.rosters.import_helpers import import_roster
 from tests.tournament.classroom.rosters.test_platform_exports import LANGUAGES, MOODLE, PEOPLE
 from tests.tournament.classroom.submission_import.import_helpers import Review, code, zipped
@@ -136,7 +137,7 @@ def graded_download(staff, *submitters):
     Agent.objects.update(state="ready", consent_at=timezone.now())
     cup = started_tournament([*Team.objects.all()])
     play_to_completion()
-    return Grading.objects.create(tournament=cup, name="Cup", for_playing=20)
+    return Grading.objects.create(tournament=cup, name="Cup", parts=parts_of(participation=20))
 
 
 def exported(staff, grading, name):

@@ -14,6 +14,7 @@ from tests.tournament.classroom.grades.publishing import (
     remove_override,
     todo_items,
 )
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades import overrides
@@ -36,7 +37,9 @@ def grading(rivals, vic):
     """A scheme that gives bob 100 and eve 60. vic has no team."""
     tournament = started_tournament(list(rivals))
     play_to_completion()
-    return Grading.objects.create(tournament=tournament, name="Cup", for_playing=60, for_place=40)
+    return Grading.objects.create(
+        tournament=tournament, name="Cup", parts=parts_of(participation=60, rank=40)
+    )
 
 
 @pytest.mark.database
@@ -107,7 +110,7 @@ def test_the_second_editor_sees_the_first_value_and_keeps_their_entries(grading,
 def test_a_scheme_without_a_tournament_is_graded_by_overrides(
     rivals, staff, course, bob, vic, client_of, django_assert_num_queries
 ):
-    grading = Grading.objects.create(course=course, name="Report", for_playing=10)
+    grading = Grading.objects.create(course=course, name="Report", parts=parts_of(participation=10))
     assert publish(staff, grading) == {}
     override(staff, grading, rivals[0], 8)
     override(staff, grading, vic, 3, "adjust")
@@ -128,7 +131,7 @@ def test_a_teams_override_skips_members_who_joined_after_the_start(grading, staf
 
 def test_an_override_is_scaled_with_the_maximum(grading, staff, eve):
     override(staff, grading, eve, 90)
-    Grading.objects.update(for_playing=30, for_place=20)
+    Grading.objects.update(parts=parts_of(participation=30, rank=20))
     assert publish(staff, grading) == {"bob": 50, "eve": 45}
 
 

@@ -16,6 +16,7 @@ from tests.tournament.classroom.grades.publishing import (
     publish,
     todo_items,
 )
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, FORM, notifications_of, play_to_completion
@@ -50,7 +51,9 @@ def grading(rivals, vic):
     """A scheme that gives bob 100 and eve 80. vic has no team."""
     tournament = started_tournament([*rivals, *make_teams(1)])
     play_to_completion()
-    return Grading.objects.create(tournament=tournament, name="Cup", for_playing=60, for_place=40)
+    return Grading.objects.create(
+        tournament=tournament, name="Cup", parts=parts_of(participation=60, rank=40)
+    )
 
 
 def disqualify(team):
@@ -60,7 +63,7 @@ def disqualify(team):
 
 
 def lower_eves_result():
-    Grading.objects.update(for_playing=20, for_place=80)
+    Grading.objects.update(parts=parts_of(participation=20, rank=80))
 
 
 def gradebook_row(course, name):
@@ -128,7 +131,7 @@ def test_added_marks_do_not_take_away_extra_credit(grading, staff, rivals, bob):
 
 
 def test_half_a_hundredth_of_a_mark_is_rounded_up(grading, staff):
-    Grading.objects.update(for_playing=0, for_place=Decimal("0.25"))
+    Grading.objects.update(parts=parts_of(rank=Decimal("0.25")))
     assert publish(staff, grading)["eve"] == 0.13  # rounding to even would give 0.12
 
 
@@ -155,19 +158,19 @@ def test_a_grade_disappears_only_on_request(grading, staff, eve, ada):
 
 def test_added_marks_count_from_the_kept_result(grading, staff, eve):
     publish(staff, grading)
-    Grading.objects.update(for_playing=20, for_place=80)
+    Grading.objects.update(parts=parts_of(participation=20, rank=80))
     override(staff, grading, eve, 5, "adjust")
     for _ in range(2):
         assert publish(staff, grading)["eve"] == 85
-    Grading.objects.update(for_playing=80, for_place=20)
+    Grading.objects.update(parts=parts_of(participation=80, rank=20))
     assert publish(staff, grading)["eve"] == 95
 
 
 def test_the_higher_percentage_counts_when_the_maximum_changes(grading, staff):
     publish(staff, grading)
-    Grading.objects.update(for_place=140)
+    Grading.objects.update(parts=parts_of(participation=60, rank=140))
     assert publish(staff, grading) == {"bob": 200, "eve": 160}
-    Grading.objects.update(for_playing=10, for_place=0)
+    Grading.objects.update(parts=parts_of(participation=10))
     assert publish(staff, grading) == {"bob": 10, "eve": 10}
 
 
@@ -208,7 +211,9 @@ def test_grades_of_a_series_follow_the_visibility_of_its_runs(clock, rivals, sta
     staff.post("/tournaments/new/", FORM | {"last_day": "2026-11-28"})
     clock.shift(7 * DAY)
     play_to_completion()
-    grading = Grading.objects.create(course=course, series=Series.objects.get(), for_playing=10)
+    grading = Grading.objects.create(
+        course=course, series=Series.objects.get(), parts=parts_of(participation=10)
+    )
     assert publish(staff, grading) == {"bob": 10, "eve": 10}
     assert not todo_items(course)
     graded = list(Tournament.objects.filter(state="finished"))

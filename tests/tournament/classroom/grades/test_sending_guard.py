@@ -14,6 +14,7 @@ from django.db import connection
 from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import override, release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
@@ -268,7 +269,9 @@ def test_unreleased_grades_stop_only_their_own_column_and_the_total(staff, leagu
 def test_released_grades_of_results_that_are_hidden_again_are_not_sent(rivals, ada):
     cup = started_tournament(rivals)
     play_to_completion()
-    grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=5, weight=1)
+    grading = Grading.objects.create(
+        tournament=cup, name="Cup", parts=parts_of(participation=5), weight=1
+    )
     release(grading, ada)
     book = Gradebook.of_grades(grading, grading.grades.all())
     assert sending_obstacles(book, grading) == []

@@ -1,17 +1,16 @@
 """Tests for the marks and the late penalty that each run keeps, without a database."""
 
-import json
 from decimal import Decimal
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
+from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.shown_prices import describe
 from tournament.classroom.grades.terms import (
     FIELDS,
-    ROUNDED,
     Terms,
     document_of,
-    history_for_digest,
     with_rate,
     with_runs_kept,
 )
@@ -20,7 +19,7 @@ from tournament.domain.tournaments.late_rate import LateRate
 
 WINS = {"measure": "matches", "baseline": 7, "steps": [[50, 4]]}
 LADDER = {"measure": "best-baseline", "steps": [[7, 4]]}
-FIRST, SECOND, THIRD = ({"for_playing": marks} for marks in "123")
+FIRST, SECOND, THIRD = ({"parts": parts_of(participation=marks)} for marks in (1, 2, 3))
 
 
 def kept(terms, *runs):
@@ -28,7 +27,7 @@ def kept(terms, *runs):
 
 
 def test_terms_are_read_from_the_parts_and_the_fields_of_a_column():
-    fields = {"parts": [WINS], "for_place": "2.5", "maximum": "10", "confidence": 90}
+    fields = {"parts": [WINS, *parts_of(rank=Decimal("2.5"))], "maximum": "10", "confidence": 90}
     scheme = Terms.read(fields | {"is_exact": True}).scheme
     parts = [(part.measure, part.most, part.baselines) for part in scheme.parts]
     assert parts == [(Measure.MATCHES, 4, (7,)), (Measure.RANK, 2.5, ())]
@@ -43,7 +42,12 @@ def test_a_cap_counts_only_with_a_late_penalty():
 
 
 def test_a_document_has_only_the_fields_that_are_set_with_decimals_as_text():
-    fields = {"name": "Cup", "maximum": Decimal("12.50"), "for_place": Decimal(), "confidence": 90}
+    fields = {
+        "name": "Cup",
+        "maximum": Decimal("12.50"),
+        "late_penalty": Decimal(),
+        "confidence": 90,
+    }
     assert document_of(dict.fromkeys(FIELDS) | fields) == {"maximum": "12.5", "confidence": 90}
 
 
@@ -115,31 +119,14 @@ def test_runs_with_different_maximums_keep_them_until_the_marks_change():
     assert with_runs_kept(earlier, current, current | {"maximum": "5"}, [1]) is None
 
 
-def test_the_history_has_the_kept_terms_whatever_the_order_of_their_keys():
-    earlier = [kept(FIRST, 1)]
-    history = history_for_digest(earlier, SECOND)
-    assert json.loads(history) == earlier
-    assert history_for_digest([{"runs": [1], "terms": FIRST}], SECOND) == history
+def test_the_digest_of_a_column_has_the_kept_terms_whatever_the_order_of_their_keys():
+    def digest(earlier):
+        return Grading(**SECOND, earlier_terms=earlier).digest_values
 
-
-def test_only_the_exact_thresholds_of_the_upgrade_leave_stored_calculations_current():
-    upgraded = [kept(FIRST | {"is_exact": True}, 1)]
-    assert history_for_digest(upgraded, FIRST) == history_for_digest(None, FIRST) == ""
-    assert history_for_digest(upgraded, SECOND)
-
-
-@pytest.mark.parametrize(
-    ("part", "history"),
-    [
-        ({"steps": [[50, 1], [66.67, 2]]}, ROUNDED),
-        ({"lines": [[66.7, 2]]}, ROUNDED),
-        ({"win_rate": 66.67}, ROUNDED),
-        ({"steps": [[50, 1]], "condition": {"win_rate": 66.67}}, ROUNDED),
-        ({"steps": [[51.0, 1.5], ["last", 1]], "win_rate": 60}, ""),
-    ],
-)
-def test_regrading_changes_the_history_only_if_a_threshold_has_decimals(part, history):
-    assert history_for_digest(None, {"parts": [WINS, part]}) == history
+    assert digest([kept(FIRST, 1)]) == digest([{"runs": [1], "terms": FIRST}])
+    others = (None, [kept(FIRST, 2)], [kept(FIRST | {"is_exact": True}, 1)])
+    assert digest([kept(FIRST, 1)]) not in map(digest, others)
+    assert digest([kept(SECOND | {"is_exact": True}, 1)]) != digest(None)
 
 
 def test_one_run_gets_another_penalty_and_keeps_its_other_terms():

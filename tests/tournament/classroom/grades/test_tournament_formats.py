@@ -6,6 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import (
@@ -45,7 +46,7 @@ def with_students(make_user):
 
 def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
     tournament = finished(with_students(12), system="groups", group_size=4, finalists=1)
-    grades = calculate_grades(Grading(tournament=tournament, for_points=100))
+    grades = calculate_grades(Grading(tournament=tournament, parts=parts_of(points=100)))
     assert [one.value for one in grades if one.entry.in_final_since] == [100] * 3
     assert max(one.value for one in grades if not one.entry.in_final_since) < 100
 
@@ -55,7 +56,9 @@ def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
     tournament = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)
     gradings = [
         Grading(
-            tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=confidence
+            tournament=tournament,
+            parts=parts_of(baselines_beaten=1, baselines=[baseline.pk]),
+            confidence=confidence,
         )
         for confidence in range(90, 100)
     ]
@@ -75,8 +78,9 @@ def test_grades_against_baselines_only_do_not_depend_on_classmates(with_students
     (team, classmate, late), baselines = with_students(3), make_baselines(2)
     tournament = started_tournament([team, classmate, *baselines], system="baselines")
     play_to_completion()
-    parts = {"for_playing": 1, "for_points": 10, "for_baselines": 100}
-    grading = Grading(tournament=tournament, baselines=[one.pk for one in baselines], **parts)
+    keys = [one.pk for one in baselines]
+    parts = parts_of(participation=1, points=10, baselines_beaten=100, baselines=keys)
+    grading = Grading(tournament=tournament, parts=parts)
 
     def grade():
         return [
@@ -101,14 +105,18 @@ def test_a_baseline_is_beaten_by_the_teams_own_matches(with_students, upset, val
     tournament = started_tournament([team, baseline], system="baselines")
     play_to_completion(upset=upset)
     grading = Grading(
-        tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=68
+        tournament=tournament,
+        parts=parts_of(baselines_beaten=1, baselines=[baseline.pk]),
+        confidence=68,
     )
     assert [one.value for one in calculate_grades(grading)] == [value]
 
 
 def test_grades_cannot_be_published_after_the_last_baseline_is_removed(with_students):
     (team,), (baseline,) = with_students(1), make_baselines(1)
-    grading = Grading(tournament=finished([team, baseline], system="baselines"), for_points=1)
+    grading = Grading(
+        tournament=finished([team, baseline], system="baselines"), parts=parts_of(points=1)
+    )
     assert not publication_blocker(grading)
     entry_controls.remove_entry(
         entry=baseline.entries.get(), state="withdrawn", reason="", actor=None
@@ -152,7 +160,7 @@ def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):
     tournament = finished(with_students(8), system="groups", group_size=4, finalists=1)
 
     def by_entry():
-        grading = Grading(tournament=tournament, for_points=100)
+        grading = Grading(tournament=tournament, parts=parts_of(points=100))
         return {one.entry: one.value for one in calculate_grades(grading)}
 
     def ranks():

@@ -119,8 +119,7 @@ class UnwatchedTerm(Term):
             page.press("^Save", **asked)
         else:
             self.call("post", f"/tournaments/{self.final.slug}/gradings", marks=MARKS)
-        marks = Grading.fields_for([]) | {"parts": self.model.final_parts}
-        grading_services.save(grading=self.final.gradings.get(), **marks)
+        grading_services.save(grading=self.final.gradings.get(), parts=self.model.final_parts)
 
     def replace_library(self):
         change_game(self.course, self.ada, library=library(f"STEP = 0  # {self.now}\n"))

@@ -11,6 +11,7 @@ from tests.tournament.classroom.lti.fake_canvas import Canvas
 from tests.tournament.classroom.lti.fake_moodle import Moodle
 from tests.tournament.classroom.lti.fake_platform import ACTIVITY
 from tests.tournament.classroom.lti.steps import launch, path_of, signed_in, submit, sync
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_played_tournament
 from tournament.classroom.courses.lifecycle import archive
 from tournament.classroom.deletion.courses import delete_course, remove_rows
@@ -256,7 +257,7 @@ def test_the_total_has_only_released_grades(book, report, moodle):
 def test_grades_whose_results_are_hidden_again_are_not_sent(book, moodle):
     cup = make_played_tournament(2)
     column = Grading.objects.create(
-        tournament=cup, name="Cup", for_playing=5, absent_get_zero=True, weight=1
+        tournament=cup, name="Cup", parts=parts_of(participation=5), absent_get_zero=True, weight=1
     )
     book.enter(column)
     assert len(book.preview(column).context["plan"].ready) == 2

@@ -10,6 +10,7 @@ import pytest
 
 from tests.tournament.classroom.marks.facts import facts
 from tests.tournament.classroom.marks.real_schemes import example
+from tests.tournament.classroom.marks.schemes import parts_of
 from tournament.classroom.course_files.reading import read_course_file
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.marks.calculation import calculate
@@ -31,6 +32,10 @@ def matches(won, lost, drawn=0):
 
 def team(against=None, rank=1, teams=21, tally=None):
     return TeamResults(rank, teams, (Stage(tally or Tally(), against or {}),), baselines=[BASELINE])
+
+
+def converted(**marks):
+    return Grading(parts=[part | {"is_converted": True} for part in parts_of(**marks)]).scheme
 
 
 def marks_for(part, results):
@@ -124,7 +129,7 @@ def test_every_explanation_has_the_numbers_that_give_its_marks():
 
 def test_stored_marks_keep_the_rounding_of_their_release():
     for most in (3, 6, 15):
-        scheme = Grading(for_place=most, for_points=most).scheme
+        scheme = converted(rank=most, points=most)
         for number in range(49):
             results = team(
                 rank=number + 1, teams=49, tally=Tally(jobs=16, won=number // 3, drawn=number % 3)
@@ -135,8 +140,8 @@ def test_stored_marks_keep_the_rounding_of_their_release():
 
 
 def test_new_marks_round_an_exact_half_up():
-    stored = Grading(for_points=3).scheme
-    new = Scheme(tuple(replace(part, is_stored=False) for part in stored.parts))
+    stored = converted(points=3)
+    new = Scheme(tuple(replace(part, is_converted=False) for part in stored.parts))
     results = team(tally=Tally(jobs=8, won=1, drawn=2))
     assert [str(calculate(one, results, {})[0].value) for one in (stored, new)] == ["0.62", "0.63"]
 
@@ -238,7 +243,7 @@ def test_only_the_chosen_baselines_that_play_count(verdicts, confidence, best, e
 
 
 def test_stored_marks_keep_their_short_explanations():
-    found = calculate(Grading(for_place=3, for_points=3).scheme, team(rank=2), {})
+    found = calculate(converted(rank=3, points=3), team(rank=2), {})
     assert [facts(one.details, "possible") for one in found] == ["2 21", "0 0 possible"]
 
 

@@ -17,7 +17,6 @@ from tournament.classroom.marks.scheme import (
     best_baseline,
     in_proportion,
     table,
-    with_part,
 )
 
 
@@ -129,16 +128,6 @@ def test_only_a_table_with_falling_thresholds_is_turned_round(measure, given, ex
     assert [row.at for row in table(measure, rows(*((at, 1) for at in given)))] == expected
 
 
-def test_a_new_part_replaces_the_first_with_its_measure_or_is_added_at_the_end():
-    new = needing(1, RANK)
-    assert with_part([WINS, RANK, LADDER, RANK], new) == (WINS, new, LADDER, RANK)
-    assert with_part([WINS, LADDER], new) == (WINS, LADDER, new)
-
-
-def test_a_part_without_marks_removes_the_part_with_its_measure():
-    assert with_part([RANK, WINS], Part(Measure.RANK)) == (WINS,)
-
-
 def test_the_order_of_the_parts_does_not_matter_but_their_number_does():
     scheme = Scheme((RANK, WINS))
     assert scheme.has_parts_of(Scheme((WINS, RANK), maximum=Decimal(20)))
@@ -146,13 +135,13 @@ def test_the_order_of_the_parts_does_not_matter_but_their_number_does():
 
 
 def test_scaling_changes_the_marks_of_every_row_and_of_extra_credit():
-    bonus = replace(WINS, is_extra_credit=True, is_stored=True)
+    bonus = replace(WINS, is_extra_credit=True, is_converted=True)
     scaled = Scheme((bonus, RANK), maximum=Decimal(30)).scaled_to(Decimal(25))
     assert scaled.parts == (
         replace(bonus, rows=rows((50, 5), (75, "7.5"))),
         replace(RANK, rows=rows((1, 25), (5, 10))),
     )
-    assert (scaled.maximum, scaled.parts[0].is_stored) == (30, False)
+    assert (scaled.maximum, scaled.parts[0].is_converted) == (30, False)
 
 
 def test_scaled_parts_add_up_exactly():

@@ -4,6 +4,7 @@ import pytest
 from django.db import transaction
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import play_to_completion
 from tournament.classroom.grades.models import Grading
@@ -24,6 +25,6 @@ def grading(rivals, staff, vic):
     with transaction.atomic():
         lock(tournament.course_id)
         tournament.gradings.create(
-            name="Contest", for_playing=10, for_place=90, absent_get_zero=True
+            name="Contest", parts=parts_of(participation=10, rank=90), absent_get_zero=True
         )
     return Grading.objects.get()

@@ -8,6 +8,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.simulated_term import DAY, play_jobs, tick
 from tournament.classroom import retention
 from tournament.classroom.disputes.services import apply_ruling, open_dispute
@@ -139,7 +140,9 @@ def test_a_questioned_pairing_keeps_its_files(run, action, clock):
 
 
 def test_a_graded_series_expires_after_its_grades_are_published(run, course, clock, ada):
-    grading = Grading.objects.create(course=course, series=run.series, name="Best", for_playing=5)
+    grading = Grading.objects.create(
+        course=course, series=run.series, name="Best", parts=parts_of(participation=5)
+    )
     assert not prune()
     release(grading, ada)
     clock.shift(29 * DAY)

@@ -6,6 +6,7 @@ import pytest
 from django.apps import apps
 from django.db import transaction
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.pipeline.submissions.upload_factories import ready_agent
@@ -92,7 +93,7 @@ def test_the_entry_keeps_its_tournaments_and_grades(upgraded, ada):
     for one in players:
         ready_agent(team_of(one), one.user)
     cup = started_tournament([team_of(one) for one in players])
-    grading = Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
+    grading = Grading.objects.create(tournament=cup, name="Cup", parts=parts_of(participation=18))
     before.overrides.create(grading=grading, kind="set", value=7, actor=ada)
     assert before.user.participations.exists()
     unlink(person=before, by=ada)

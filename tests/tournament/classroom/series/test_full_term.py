@@ -5,6 +5,8 @@ import re
 import pytest
 
 from pacman_engine.teams.upload.archive import find_team
+from tests.tournament.classroom.grades.publishing import editor_inputs
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.rosters.import_helpers import import_roster, roster_entry, text_of
 from tests.tournament.factories import add_agent
 from tests.tournament.page_forms import save_course_settings
@@ -90,7 +92,8 @@ def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, ru
         f"with the same {match.moves} moves and the same error."
     )
 
-    rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
+    rule = {"name": "Midterm", "source": f"tournament-{runs[29].pk}"}
+    rule |= editor_inputs(parts_of(participation=40, points=60))
     staff.post(f"{runs[29].get_absolute_url()}grades/", rule)
     grading = runs[29].gradings.get()
     page = staff.get(f"/gradings/{grading.pk}/publish/")

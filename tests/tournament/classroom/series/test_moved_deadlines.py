@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.simulated_term import DAY, FORM, HOUR, notifications_of, tick, utc
 from tournament.classroom.courses.lifecycle import change_course
 from tournament.classroom.grades.models import Grading
@@ -156,7 +157,7 @@ def test_an_accommodation_of_an_earlier_release_is_not_shortened(course, rivals,
 def test_runs_move_with_their_hours_and_each_team_is_told_once(course, rivals, ada, bob, eve, how):
     series = league(course, THU, first="10-26")
     draft = series.nights.get()
-    Grading.objects.create(tournament=draft, name="Week 1", for_points=10)
+    Grading.objects.create(tournament=draft, name="Week 1", parts=parts_of(points=10))
     give(series, "10-29", rivals[0], hours=48)
     give(series, "11-05", rivals[0], hours=6)
     told = [len(notifications_of(one)) + 1 for one in (bob, eve)]

@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 
 from tests.tournament.classroom.grades.publishing import override, publish, todo_items
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import make_baselines, play_quickly, play_to_completion
 from tournament.classroom.grades import calculated
@@ -27,7 +28,9 @@ def staff(client_of, ada):
 def grading(course, rivals):
     make_baselines(1)
     series = Series.objects.create(course=course, name="Nightly", at="02:00")
-    return Grading.objects.create(course=course, series=series, name="Best", for_playing=10)
+    return Grading.objects.create(
+        course=course, series=series, name="Best", parts=parts_of(participation=10)
+    )
 
 
 def play_run(grading, day, **fields):

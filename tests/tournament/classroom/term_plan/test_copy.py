@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from pacman_engine.teams.upload.archive import builtin_team
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import utc
 from tests.tournament.web.tournaments.form_posts import form_with
@@ -219,10 +220,12 @@ def test_only_the_plan_is_copied(former, follow, ada, bobs_team, eves_team):
     baseline = add_baseline("Easy")
     cup = single(deadline="2026-04-17 12:00", teams=[bobs_team, baseline], starts_itself=True)
     cup.extensions.create(team=bobs_team, until=utc("2026-04-19 12:00"), reason="ill")
-    column = Grading.objects.create(tournament=cup, name="Cup", for_playing=5)
+    column = Grading.objects.create(tournament=cup, name="Cup", parts=parts_of(participation=5))
     column.overrides.create(team=bobs_team, kind="set", value=3)
     Grading.objects.update(published_at=utc("2026-04-20 12:00"))
-    Grading.objects.create(tournament=single("Off", state="cancelled"), name="Off", for_playing=5)
+    Grading.objects.create(
+        tournament=single("Off", state="cancelled"), name="Off", parts=parts_of(participation=5)
+    )
     single("From run", incremental=True)
     league(teams=[bobs_team.pk, eves_team.pk])
     course = follow()
@@ -244,8 +247,14 @@ def test_marks_weights_and_seeds_refer_to_the_copies(former, follow):
     marks = Grading.fields_for([best_baseline({easy.pk: Decimal(40), retired.pk: Decimal(90)})])
     add = former.gradings.create
     add(name="Cup", tournament=cup, weight=2, late_penalty=10, is_shown_to_students=True, **marks)
-    add(name="Late", series=series, first_day=date(2026, 5, 1), best_runs=2, for_playing=5)
-    add(name="Week 2", tournament=run, for_playing=5, weight=1)
+    add(
+        name="Late",
+        series=series,
+        first_day=date(2026, 5, 1),
+        best_runs=2,
+        parts=parts_of(participation=5),
+    )
+    add(name="Week 2", tournament=run, parts=parts_of(participation=5), weight=1)
     add(name="Report", manual_maximum=20, weight=Decimal("0.5"))
     assert retired.name in warnings_of(former)
     course = follow()
@@ -307,7 +316,9 @@ def test_the_course_is_created_only_after_the_preview_and_only_once(post):
     ],
 )
 def test_a_plan_that_changed_after_the_preview_is_shown_again(post, change):
-    Grading.objects.create(course_id=FIRST, series=league(), name="League", for_playing=5)
+    Grading.objects.create(
+        course_id=FIRST, series=league(), name="League", parts=parts_of(participation=5)
+    )
     seen = post().context["card"].plan.digest
     change()
     page = post(seen=seen)
@@ -343,7 +354,7 @@ def test_a_deadline_that_passes_after_the_preview_is_refused(post, clock):
 
 def test_a_tournament_can_be_left_out_with_its_column(post):
     test = single("Test", "2026-01-01 12:00")
-    Grading.objects.create(tournament=test, name="Test", for_playing=5)
+    Grading.objects.create(tournament=test, name="Test", parts=parts_of(participation=5))
     league()
     given = {"leave_out": f"tournament-{test.pk}"}
     post(seen=post(**given).context["card"].plan.digest, **given)

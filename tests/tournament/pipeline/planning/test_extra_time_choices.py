@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.simulated_term import DAY, HOUR, notifications_of, play_to_completion
 from tests.tournament.web.agents.late_time import Cup, part_of
@@ -255,7 +256,7 @@ def test_staff_enter_one_version_at_once_and_the_accommodation_goes_on(final, ho
 def test_the_preview_of_a_replaced_submission_equals_its_restoration(make_cup, system):
     make_teams(6)
     cup = make_cup(system=system, rounds=2, group_size=4)
-    cup.run.gradings.update(for_place=20, for_points=30)
+    cup.run.gradings.update(parts=parts_of(participation=50, rank=20, points=30))
     cup.extend(is_penalised=True)
     cup.at(1)
     cup.upload()

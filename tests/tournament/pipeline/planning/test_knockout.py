@@ -10,6 +10,7 @@ from django.apps import apps
 from django.utils import timezone
 
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.knockouts import (
     job_between,
@@ -169,7 +170,7 @@ def test_a_knockout_with_byes_is_played_to_its_end(rivals, bob):
     assert ranks(tournament) == [3, 3, 5, 5, 2, 1]
     assert (tournament.state, tournament.jobs.count()) == ("finished", 5)
     assert "joint 3rd of 6" in notifications_of(bob)[-1]
-    marks = team_marks(Grading(for_place=100, confidence=None), [tournament], {})
+    marks = team_marks(Grading(parts=parts_of(rank=100), confidence=None), [tournament], {})
     assert [one.value for one in marks] == [*map(Decimal, (100, 80, 60, 60, 20, 20))]
 
 

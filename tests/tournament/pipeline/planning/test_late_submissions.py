@@ -10,6 +10,7 @@ from django.test import Client
 
 from pacman_engine.cli.site.check import result_lines
 from tests.tournament.built_once import built_once
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import SHA, add_agent
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion
@@ -33,7 +34,10 @@ def cup(clock, rivals, ada):
     until = cup.started_at + 3 * DAY
     extend(tournament=cup, team=rivals[0], until=until, reason="-", actor=ada, is_penalised=True)
     Grading.objects.create(
-        tournament=cup, for_playing=100, late_penalty=10, is_shown_to_students=True
+        tournament=cup,
+        parts=parts_of(participation=100),
+        late_penalty=10,
+        is_shown_to_students=True,
     )
     return cup
 

@@ -9,6 +9,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.page_forms import Page
 from tests.tournament.pipeline.real_tournament import LAYOUTS
@@ -360,7 +361,9 @@ def test_the_window_follows_a_drafts_settings(cup, rivals, at):
 
 
 def test_grades_are_provisional_until_the_late_code_has_entered(cup, rivals, at):
-    grading = cup.gradings.create(course=cup.course, name="Cup", for_playing=100, late_penalty=10)
+    grading = cup.gradings.create(
+        course=cup.course, name="Cup", parts=parts_of(participation=100), late_penalty=10
+    )
     at(1)
     assert {one.is_provisional for one in calculate_grades(grading)} == {True}
     submit(rivals[0])

@@ -51,7 +51,7 @@ NOT_REFERENCES = {
     "games.Recheck": "conditions fault library setup",
     "grades.CalculatedGrade": "sanctions",
     "grades.Grade": "changes run_marks runs sanctions",
-    "grades.Grading": "baselines calculated_from earlier_terms parts thresholds",
+    "grades.Grading": "calculated_from earlier_terms parts",
     "lti.Connection": "grade_scopes",
     "lti.OneTimeToken": "data sha256",
     "lti.Platform": "deployment_ids origins",

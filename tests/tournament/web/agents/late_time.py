@@ -3,6 +3,7 @@
 import lxml.html
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent
 from tests.tournament.pipeline.real_tournament import LAYOUTS
 from tests.tournament.simulated_term import DAY, HOUR, play_quickly, play_to_completion
@@ -21,7 +22,7 @@ class Cup:
         self.due = (timezone.now() + DAY).replace(second=0, microsecond=0)
         timing = {"submissions_close_at": self.due, "starts_itself": True} | settings
         self.run = create_tournament(name=name, actor=None, layouts=LAYOUTS, course=FIRST, **timing)
-        self.run.gradings.create(name=name, for_playing=50, late_penalty=10)
+        self.run.gradings.create(name=name, parts=parts_of(participation=50), late_penalty=10)
         self.slug = self.run.slug
 
     def at(self, hours):

@@ -1,6 +1,7 @@
 """Tests for gradings and grades in the API."""
 
 from datetime import timedelta
+from decimal import Decimal
 
 import pytest
 from django.db import connection
@@ -8,6 +9,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from tests.tournament.classroom.grades.publishing import override
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import add_agent, enter_teams, finish_job, make_tournament
 from tests.tournament.web.api.clients import API, api_client, problem_of
 from tests.tournament.web.api.test_tournament_management import invalid_fields, post
@@ -65,7 +67,7 @@ def published():
 def test_a_scheme_has_the_defaults_of_the_page(staff, cup):
     created = add_scheme(staff).json()
     assert (created["name"], created["out_of"], created["unpublished_changes"]) == ("Cup", 100, 2)
-    assert Grading.objects.get().for_points == 100
+    assert Grading.objects.get().parts == parts_of(points=100)
     (listed,) = staff.get(f"{API}/courses/first/gradings").json()["items"]
     assert listed.items() <= created.items()
 
@@ -74,7 +76,17 @@ def test_marks_for_baselines(staff, cup, eves_team):
     Team.objects.filter(pk=eves_team.pk).update(is_baseline=True)
     marks = {"baselines_beaten": 10.5, "thresholds": {eves_team.slug: 1.25}}
     assert add_scheme(staff, marks=marks, confidence=60).json()["out_of"] == 11.75
-    assert Grading.objects.get().baselines == [eves_team.pk]
+    assert Grading.objects.get().parts == parts_of(
+        baselines_beaten=Decimal("10.5"),
+        baselines=[eves_team.pk],
+        thresholds={eves_team.pk: Decimal("1.25")},
+    )
+
+
+def test_the_default_marks_are_shared_among_the_baselines_that_play(staff, cup, eves_team):
+    Team.objects.filter(pk=eves_team.pk).update(is_baseline=True)
+    add_scheme(staff)
+    assert Grading.objects.get().parts == parts_of(baselines_beaten=100, baselines=[eves_team.pk])
 
 
 def test_invalid_rules_are_named_as_in_the_request(staff, cup, bobs_team):
@@ -130,7 +142,7 @@ def test_changing_a_published_grade_needs_confirmation(staff, grading, ada, eve,
 
 def test_a_recalculation_lowers_no_published_grade(staff, grading):
     publish(staff, grading)
-    Grading.objects.update(for_playing=10, for_place=90)
+    Grading.objects.update(parts=parts_of(participation=10, rank=90))
     assert publish(staff, grading, confirm=True).json()["kept"] == 1
     assert published() == {"bob": 100, "eve": 40}
     assert by_student(staff, f"/gradings/{grading.pk}/grades")["eve"]["is_kept"]
@@ -146,7 +158,9 @@ def test_a_team_with_an_open_extension_is_published_only_on_request(staff, gradi
 
 
 def test_outdated_calculations_are_not_listed(staff, grading, eves_team):
-    Grading.objects.update(for_baselines=10, baselines=[eves_team.pk], confidence=90)
+    Grading.objects.update(
+        parts=parts_of(baselines_beaten=10, baselines=[eves_team.pk]), confidence=90
+    )
     assert problem_of(staff.get(f"{API}/gradings/{grading.pk}/grades")) == (409, "grades-pending")
     assert staff.get(f"{API}/courses/first/gradebook").json()["calculating"] == [grading.pk]
 

@@ -8,6 +8,7 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import (
     add_agent,
     enter_teams,
@@ -79,7 +80,9 @@ def _play_tournament(name, teams):
 
 
 def _publish_grades(cup, actor):
-    grading = Grading.objects.create(tournament=cup, name=cup.name, for_points=10, weight=0)
+    grading = Grading.objects.create(
+        tournament=cup, name=cup.name, parts=parts_of(points=10), weight=0
+    )
     preview = selectors.preview_of(grading, calculated.refresh(grading))
     services.publish(grading=grading, seen=preview.digest, actor=actor)
     return grading

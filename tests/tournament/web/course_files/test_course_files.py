@@ -3,6 +3,7 @@
 import pytest
 
 from tests.tournament.classroom.marks.real_schemes import EXAMPLES, example
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.classroom.submission_downloads.downloads import write
 from tests.tournament.processes.run.test_options import CORRIDOR, parse
 from tests.tournament.simulated_term import make_baselines
@@ -132,7 +133,9 @@ def test_a_courses_own_baseline_is_found_by_its_name(staff):
 
 def test_a_confidence_is_not_dropped_silently(staff, course):
     (own,) = make_baselines(1)
-    column = course.gradings.create(name="Old", thresholds=[[own.pk, "5"]], confidence=90)
+    column = course.gradings.create(
+        name="Old", parts=parts_of(thresholds={own.pk: 5}), confidence=90
+    )
     assert "required confidence" in download(staff, column)
     assert staff.get(DOWNLOAD, {"column": "9" * 30}).status_code == 404
 

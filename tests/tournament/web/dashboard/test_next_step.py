@@ -3,6 +3,7 @@
 import pytest
 
 from tests.tournament.classroom.grades.publishing import publish
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_tournament
 from tests.tournament.page_forms import visit
 from tests.tournament.web.season.league import League, submit
@@ -50,6 +51,11 @@ def test_archiving_names_the_schedules_that_it_ends(staff, clock, rivals, course
 
 def test_a_student_without_a_team_finds_their_grades(staff, job, bob, bobs_team, course, client_of):
     Tournament.objects.update(state="finished")
-    publish(staff, Grading.objects.create(tournament=job.tournament, name="Cup", for_playing=10))
+    publish(
+        staff,
+        Grading.objects.create(
+            tournament=job.tournament, name="Cup", parts=parts_of(participation=10)
+        ),
+    )
     membership.leave(user=bob, course=course)
     assert visit(client_of(bob), "/my-team/").tree.xpath("//main//a[@href='/my-team/grades/']")

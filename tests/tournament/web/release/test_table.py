@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from tests.tournament.built_once import built_once
 from tests.tournament.classroom.grades.publishing import override, release
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.pipeline.real_tournament import started_tournament
 from tests.tournament.simulated_term import DAY, play_jobs, play_quickly, play_to_completion, utc
 from tests.tournament.web.agents.html_checker import HtmlChecker
@@ -34,7 +35,7 @@ def league(course, rivals, vic):
     coming = {"also": ["2099-01-01"], "next_at": utc("2099-01-01 02:00")}
     series = Series.objects.create(course=course, name="League", at="02:00", **coming)
     play(series, 1)
-    rules = {"for_playing": 40, "for_points": 60, "best_runs": 3}
+    rules = {"parts": parts_of(participation=40, points=60), "best_runs": 3}
     return Grading.objects.create(course=course, series=series, name="League", **rules)
 
 
@@ -137,7 +138,7 @@ def test_a_kept_grade_has_both_values_and_can_be_lowered_in_its_line(final, staf
 
 
 def test_a_final_grade_that_rises_is_not_blamed_on_an_override(final, staff, rivals):
-    Grading.objects.update(for_playing=50, for_points=50)
+    Grading.objects.update(parts=parts_of(participation=50, points=50))
     line = lines_of(open_page(staff, final))[rivals[1].name]
     assert (line.trend, reason(line)) == ("up", "1 Oct 40 → 50 (regraded with other marks)")
 
@@ -162,7 +163,7 @@ def test_paging_says_so_if_the_grades_to_lower_have_changed(final, staff, monkey
     monkeypatch.setattr(table, "PER_PAGE", 1)
     final.grades.update(value=101)
     first = open_page(staff, final)
-    Grading.objects.update(for_playing=10, for_points=90)
+    Grading.objects.update(parts=parts_of(participation=10, points=90))
     calculated.refresh(Grading.objects.get())
     page = press(first, page=2, lower="all")
     assert "have changed" in page.context["warnings"][0]
@@ -194,7 +195,7 @@ def test_the_count_follows_the_boxes_and_releases_nothing(league, staff, rivals)
 
 
 def test_the_count_has_the_grades_that_are_ticked_to_be_lowered(final, staff):
-    Grading.objects.update(for_playing=10, for_points=90)
+    Grading.objects.update(parts=parts_of(participation=10, points=90))
     page = open_page(staff, final)
     assert page.context["table"].summary.startswith("0 of 3 ")
     assert press(page, lower="all", preview="1").context["table"].summary.startswith("1 of 3 ")

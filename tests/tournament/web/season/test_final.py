@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.pipeline.real_tournament import LAYOUTS, started_tournament
 from tests.tournament.simulated_term import (
@@ -118,6 +119,6 @@ def test_the_preview_of_a_final_equals_its_marks(league, teams, client_of, ada, 
 def test_the_marks_of_a_repeating_knockout_have_a_preview(league, teams, client_of, ada):
     league.pattern |= {"system": "knockout", "top": None}
     league.save()
-    column = league.gradings.create(course=league.course, name="Cups", for_place=10)
+    column = league.gradings.create(course=league.course, name="Cups", parts=parts_of(rank=10))
     page = client_of(ada).get(f"/gradings/{column.pk}/edit/")
     assert [row.rank for row in page.context["form"].preview.rows] == ["1st", "2nd", "3rd", "5th"]

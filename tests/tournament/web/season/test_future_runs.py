@@ -4,6 +4,7 @@ from datetime import date
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.simulated_term import DAY, notifications_of
 from tests.tournament.web.season.league import DAYS, League
 from tournament.classroom.grades.models import Grading
@@ -96,7 +97,9 @@ def test_a_refused_change_says_why_and_changes_nothing(league, day, data, messag
 
 
 def test_a_run_with_a_column_of_its_own_is_not_skipped(league):
-    Grading.objects.create(tournament=Tournament.objects.get(), name="Milestone", for_playing=1)
+    Grading.objects.create(
+        tournament=Tournament.objects.get(), name="Milestone", parts=parts_of(participation=1)
+    )
     assert "Milestone" in act(league, DAYS[0], skip=1)
     assert days() == DAYS
 

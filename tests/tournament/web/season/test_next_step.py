@@ -110,7 +110,7 @@ def test_the_dashboard_leads_to_the_season_and_gives_an_assistant_no_step(
 def test_retiring_a_baseline_opens_the_marks_once_it_has_a_replacement(clock, rivals, staff):
     [old] = make_baselines(1)
     league = League(
-        clock, staff, **{"marks-part_0_measure": "baselines", f"marks-threshold_{old.pk}": 10}
+        clock, staff, **{"marks-part_0_measure": "best-baseline", f"marks-threshold_{old.pk}": 10}
     )
     url = reverse("agents:retire", args=[old.slug])
     assert staff.post(url, {"retired": 1}).url.endswith("#baselines")

@@ -6,6 +6,7 @@ import lxml.html
 import pytest
 
 from tests.tournament.classroom.grades.publishing import override
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.simulated_term import DAY, HOUR, make_baselines, play_quickly, tick
 from tests.tournament.web.page_weight import page_weight
@@ -129,7 +130,7 @@ def test_outdated_grades_are_not_shown(league):
 def test_each_column_shows_marks_only_for_its_own_runs(league, course):
     Grading.objects.update(last_day=DAYS[0])
     second = course.gradings.create(
-        name="Second half", series=league.series, first_day=DAYS[1], for_playing=5
+        name="Second half", series=league.series, first_day=DAYS[1], parts=parts_of(participation=5)
     )
     for day in DAYS[:2]:
         league.play(day)

@@ -2,13 +2,11 @@
 
 import re
 from decimal import Decimal
-from importlib import import_module
 
 import lxml.html
 import pytest
-from django.apps import apps
-from django.db import transaction
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.simulated_term import DAY, make_baselines, notifications_of
 from tests.tournament.web.api.clients import API, api_client
 from tests.tournament.web.season.league import DAYS, League, submit
@@ -18,7 +16,6 @@ from tournament.classroom.grades.comparison.regrade import FINAL_GRADES_KEPT
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.terms import document_of
 from tournament.domain.agents.models import Team
-from tournament.domain.courses.enrolment import lock
 from tournament.domain.tournaments.models import Job
 from tournament.pipeline.games import change_game
 
@@ -148,12 +145,6 @@ def test_the_late_penalty_applies_from_the_chosen_day_too(three_runs):
     assert rates == [10, 5, 5]
 
 
-def test_a_chosen_run_wins_over_the_box_of_an_earlier_release(three_runs):
-    league, changes = three_runs, {"part_0_marks": 50, "part_2_marks": 30}
-    edit(league, edit(league, regrade_from=DAYS[2], **changes))
-    assert marks(league, BIRDS, 3) == ["20", "40", "30"]
-
-
 def test_only_graded_runs_that_have_started_can_be_chosen(three_runs):
     grading_services.save(grading=three_runs.grading, first_day=DAYS[1], best_runs=1)
     refused = [edit(three_runs, regrade_from=day).status_code == 422 for day in DAYS[:4]]
@@ -212,7 +203,7 @@ def test_runs_that_an_earlier_release_left_with_different_maximums_can_be_regrad
 def test_a_single_tournament_previews_a_new_maximum_and_names_kept_grades(league, ada):
     run = league.play(DAYS[0], 3 * DAY)  # after the late window
     league.grading = column = grading_services.unsaved_for(run)
-    grading_services.save(grading=column, for_playing=Decimal(10))
+    grading_services.save(grading=column, parts=parts_of(participation=10))
     services.publish(grading=column, seen=selectors.preview_of(column).digest, actor=ada)
     asked = edit(league, edit(league, maximum=20), scaling="keep")
     effect = asked.context["regrade"].effect
@@ -309,25 +300,15 @@ def test_a_change_of_the_game_is_announced_once(league, bob, ada, course):
     assert ("600" in of_course, "300" in of_league, "window" in of_league) == (True,) * 3
 
 
-@pytest.mark.database
-def test_the_upgrade_keeps_exact_thresholds_for_runs_that_have_started(league, course):
+def test_a_run_from_before_an_upgrade_keeps_exact_thresholds_until_it_is_regraded(league):
     parts = [{"measure": "matches", "against": "teams", "win": 1, "draw": 0, "steps": [[66.67, 8]]}]
-    migration = import_module("tournament.classroom.grades.migrations.0012_exact_thresholds")
-    with transaction.atomic():
-        lock(course)
-        course.gradings.create(name="Whole", series=league.series, parts=league.grading.parts)
-        Grading.objects.filter(pk=league.grading.pk).update(parts=parts)
-        of_earlier_release = Grading.objects.first().digest_values[:-1]  # without `ROUNDED`
-        migration.keep_exact_thresholds(apps, None)
-    column, unaffected = Grading.objects.all()
-    assert column.digest_values == of_earlier_release, "The stored grades stay current."
-    assert unaffected.earlier_terms is None
-    assert column.terms_of(column.earlier_terms[0]["runs"][0]).late == (10, 30)
+    exact = document_of(vars(league.grading)) | {"parts": parts, "is_exact": True}
+    runs = [league.series.nights.get(night=DAYS[0]).pk]
+    Grading.objects.update(parts=parts, earlier_terms=[{"terms": exact, "runs": runs}])
     league.play(DAYS[1])
     Job.objects.filter(outcome="first").update(first_wins=2, second_wins=1)
     Job.objects.filter(outcome="second").update(first_wins=1, second_wins=2)
     assert marks(league, OWLS) == ["0", "8"]
-    calculated.refresh(column)
+    calculated.refresh(league.grading)
     edit(league, edit(league, regrade_from=DAYS[0]))
     assert marks(league, OWLS) == ["8", "8"]
-    assert Grading.objects.first().digest_values != of_earlier_release

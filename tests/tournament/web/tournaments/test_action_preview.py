@@ -6,6 +6,7 @@ from decimal import Decimal
 import pytest
 from django.urls import reverse
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.simulated_term import DAY, notifications_of
 from tests.tournament.web.api.clients import API, api_client
@@ -84,9 +85,7 @@ def test_a_confirmation_is_asked_again_if_the_effect_has_changed(league, last):
     assert not Entry.objects.exclude(state="active").exists()
 
 
-@pytest.mark.parametrize(
-    "fields", [{"parts": None, "for_playing": Decimal(10)}, {"first_day": DAYS[1]}]
-)
+@pytest.mark.parametrize("fields", [{"parts": parts_of(participation=10)}, {"first_day": DAYS[1]}])
 def test_no_confirmation_is_needed_if_no_other_team_is_affected(league, last, fields):
     grading_services.save(grading=league.grading, regrade_from=date.min, **fields)
     assert league.staff.post(url_of(last), {"state": "disqualified"}).status_code == 302
@@ -96,7 +95,7 @@ def test_no_confirmation_is_needed_if_no_other_team_is_affected(league, last, fi
 def test_a_single_tournament_names_the_final_grades_that_are_kept(league, last, ada):
     column = grading_services.unsaved_for(league.play(DAYS[0], 3 * DAY))
     grading_services.remove(grading=league.grading, actor=ada)
-    grading_services.save(grading=column, for_points=Decimal(10))
+    grading_services.save(grading=column, parts=parts_of(points=10))
     services.publish(grading=column, seen=selectors.preview_of(column).digest, actor=ada)
     asked = league.staff.post(url_of(last), {"state": "disqualified"})
     assert changes(asked) == {BIRDS: [(5, 0)]}

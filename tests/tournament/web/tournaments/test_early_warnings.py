@@ -23,7 +23,8 @@ def staff(clock, rivals, client_of, ada):
 def graded():
     """Return the fields of a new tournament with marks for beating a baseline."""
     (baseline,) = make_baselines(1)
-    return ONCE_FORM | {"graded": "on", f"marks-threshold_{baseline.pk}": 100}
+    marks = {"marks-part_0_measure": "best-baseline", f"marks-threshold_{baseline.pk}": 100}
+    return ONCE_FORM | {"graded": "on", **marks}
 
 
 def post(user, path, **body):

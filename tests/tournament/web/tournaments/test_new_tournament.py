@@ -90,7 +90,7 @@ def test_the_switches_override_the_preset(staff):
     [
         ("graded-league", {"first_day": "2027-06-01"}, "before the first day"),
         ("graded-league", {"marks-best_runs": "40"}, "only 12 runs"),
-        ("round-robin", {"marks-for_place": "many"}, "Rank"),
+        ("round-robin", {"marks-part_1_marks": "many"}, "Part 2"),
         ("round-robin", {"release": "time"}, "Enter the time"),
         ("round-robin", {"release": "weekly"}, "Only a repeating tournament"),
         ("round-robin", {"warning": "50"}, "cannot be higher"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import finish_job
 from tests.tournament.permission_matrix import (
     A,
@@ -108,7 +109,7 @@ WALK = [
     Endpoint("/matches/{other}/contest/", allow(M, I), "post"),
     Endpoint("/matches/{match}/contest/live/", allow(S, M, I)),
     Endpoint("/matches/{match}/ruling/", allow(I), "post"),
-    Endpoint("/instructor/grades/new/", allow(I)),
+    Endpoint("/instructor/grades/new/?copy={grading}", allow(I)),
     *(Endpoint("/series/{series}/grades/", allow(I), method) for method in ("get", "post")),
     *(
         Endpoint(f"/instructor/gradebook{page}", allow(T, I))
@@ -155,7 +156,7 @@ def names(job, bobs_team):
         "team": bobs_team.pk,
         "other": finish_job(without_eve).matches.first().pk,
         "series": Series.objects.create(course=cup.course, at="02:00").pk,
-        "grading": Grading.objects.create(tournament=cup, for_points=1).pk,
+        "grading": Grading.objects.create(tournament=cup, parts=parts_of(points=1)).pk,
     }
 
 

@@ -10,6 +10,7 @@ import pytest
 from django.db import transaction
 from django.utils import timezone
 
+from tests.tournament.classroom.marks.schemes import parts_of
 from tests.tournament.factories import make_teams
 from tests.tournament.knockouts import play_knockout, started_knockout
 from tests.tournament.pipeline.real_tournament import started_tournament
@@ -70,7 +71,9 @@ def api_texts(client, cup, team):
 def as_runs_of_a_league(ada, team):
     """Make both tournaments runs, release the first one's grades, and return the season's URLs."""
     series = Series.objects.create(course_id=FIRST, name="League", at="02:00")
-    grading = series.gradings.create(course_id=FIRST, name="Best", for_points=10, best_runs=2)
+    grading = series.gradings.create(
+        course_id=FIRST, name="Best", parts=parts_of(points=10), best_runs=2
+    )
     days = [date(2026, 10, 22), date(2026, 10, 23)]
     Tournament.objects.filter(name="Public").update(series=series, night=days[0])
     seen = selectors.preview_of(grading, calculated.refresh(grading)).digest
