@@ -27,6 +27,8 @@ from tests.system.released.private_reasons import as_text, for_outsiders, lost_r
 def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
     """Repeat the recorded requests, and yield a message for each response that differs."""
     for request in filter(applies_today, expected.get(key, [])):
+        if isinstance(request["body"], dict):  # An upgrade may queue a recalculation of grades.
+            request["body"].pop("calculating", None)
         response = _send(request, expected["tokens"])
         if (response.status_code, request["status"]) == (409, 200):
             _recalculate_grades()

@@ -9,12 +9,15 @@ import io
 import json
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
+from pathlib import Path
 from typing import Any
 
 from django.apps import apps
 
 HOST = {"host": "127.0.0.1:8000"}
 """The header that names the site on which every release's data was made."""
+_RENAMES = json.loads(Path(__file__).with_name("released_renames.json").read_text("utf-8"))
+"""Today's name of each recorded field that has changed, or None if a migration has converted it."""
 
 
 def difference(where: str, new: object, old: object) -> Iterator[str]:
@@ -49,6 +52,14 @@ def stored_rows(
     """Return rows of a model as the JSON values that `expected.json` uses."""
     rows = apps.get_model(label)._base_manager.filter(**where or {}).order_by(*order or ["pk"])
     return json.loads(json.dumps(list(rows.values_list(*fields)), default=str))
+
+
+def row_differences(label: str, recorded: dict[str, Any]) -> Iterator[str]:
+    """Compare a model's rows with the `recorded` ones. A converted field has its own test."""
+    names = (_RENAMES.get(f"{label}.{field}", field) for field in recorded["fields"])
+    kept = {at: name for at, name in enumerate(names) if name}
+    rows = [[row[at] for at in kept] for row in recorded["rows"]]
+    yield from difference(f"values of {label}", stored_rows(label, list(kept.values())), rows)
 
 
 def applies_today(expectation: dict[str, Any]) -> bool:

@@ -69,7 +69,7 @@ from tests.system.released.comparison import (
     applies_today,
     csv_difference,
     difference,
-    stored_rows,
+    row_differences,
 )
 from tests.system.released.course_game import course_file, default_games, libraries
 from tests.system.released.dump import load_dump
@@ -261,8 +261,7 @@ def rows(expected: dict[str, Any]) -> Iterator[str]:
         found = apps.get_model(label)._base_manager.count()
         yield from difference(f"rows of {label}", found, count)
     for label, values in expected["values"].items():
-        found = stored_rows(label, values["fields"])
-        yield from difference(f"values of {label}", found, values["rows"])
+        yield from row_differences(label, values)
 
 
 def exports(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
