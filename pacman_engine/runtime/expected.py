@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "5f1a594c8453f2eef5bd926b5aedb5bf5ae52c6a90ca0f9a92c8924c9d43ebbd"
+IMAGE = "3340c6baff5c63740febd1721caadec555a90bb9bdc88b2d5f5dc0d3af794e51"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "5bc27226bd171a1752475e27c4f3dd12f2210658a14cfef9892133dc260de536"
+DEMO_FINGERPRINT = "2d293338c0cb458d08d6d682c6a7a76be779e0251414e4dc656db2535a158884"
 """The fingerprint that `make demo` prints."""

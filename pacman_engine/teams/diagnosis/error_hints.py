@@ -160,11 +160,14 @@ _BY_MESSAGE = (
      Hint(HintCode.PYTHON_2_PICKLE,
           "This pickle file was saved by Python 2. Load it with pickle.load(file, "
           "encoding='latin1').")),
-    (r"^UnicodeDecodeError|Unexpected UTF-8 BOM|^LookupError: unknown encoding",
+    (r"^UnicodeDecodeError|Unexpected UTF-8 BOM",
      Hint(HintCode.TEXT_ENCODING,
-          "The file is not saved as plain UTF-8, which is common on Windows. Save it as UTF-8, and "
-          "open it with encoding='utf-8'. The sandbox lacks most other encodings. If the error "
-          "mentions a BOM, use encoding='utf-8-sig'.")),
+          "The file is not saved as plain UTF-8, which is common on Windows. Save it as UTF-8. If "
+          "the error mentions a BOM, use encoding='utf-8-sig'.")),
+    (r"^LookupError: unknown encoding",
+     Hint(HintCode.TEXT_ENCODING,
+          "This encoding is not available here. Save the file as UTF-8, and open it with "
+          "encoding='utf-8'.")),
     (r"^JSONDecodeError: Expecting value: line 1 column 1",
      Hint(HintCode.INVALID_JSON,
           "The file is empty or does not contain JSON. Write it inside `with open(name, 'w') as "

@@ -84,6 +84,12 @@ def read_upload(
     raise _unsupported_file_error(data, filename)
 
 
+def _read_zip(data: bytes, limits: Limits, main: str) -> TeamArchive:
+    decoder = NameDecoder()
+    team = _build_team(members(data, limits, decoder.zip_paths), limits, main)
+    return replace(team, remarks=(*team.remarks, *decoder.notes(team.files)))
+
+
 def _unsupported_file_error(data: bytes, filename: str) -> ArchiveError:
     suffix = Path(filename).suffix.lower()
     packer = next(
@@ -137,12 +143,6 @@ def _read_canonical(data: bytes, limits: Limits, main: str) -> TeamArchive | Non
     return TeamArchive(team.files, named_file(team.files, main)) if main else team
 
 
-def _read_zip(data: bytes, limits: Limits, main: str) -> TeamArchive:
-    decoder = NameDecoder()
-    team = _build_team(members(data, limits, decoder.zip_paths), limits, main)
-    return replace(team, remarks=(*team.remarks, *decoder.notes_about(team.files)))
-
-
 def _build_team(
     found: list[Member], limits: Limits, main: str = "", repository: Repository | None = None
 ) -> TeamArchive:
@@ -153,7 +153,7 @@ def _build_team(
         files, notes, main = _trim_to_needed(found, limits, main, refusal)
     if not any(name.endswith(".py") for name in files):
         raise _no_python_error(found)
-    files, faults = _normalise_sources(files, notes)
+    files, faults = _normalise_sources(files)
     try:
         main_path = named_file(files, main) if main else choose_main_file(files)
     except ArchiveError as error:
@@ -206,9 +206,9 @@ def _no_python_error(found: list[Member]) -> ArchiveError:
 
 
 def _normalise_sources(
-    files: Mapping[str, bytes], notes: list[str]
+    files: Mapping[str, bytes],
 ) -> tuple[dict[str, bytes], dict[str, ArchiveError]]:
-    """Convert all Python files to an encoding that the sandbox can read, adding remarks to `notes`.
+    """Convert all Python files to an encoding that the sandbox can read.
 
     Return `(files by path, errors by path)`. The errors are for files that could not be converted.
     """
@@ -217,11 +217,9 @@ def _normalise_sources(
     for name in sorted(files):
         if name.endswith(".py"):
             try:
-                read[name], note = normalise_source(name, files[name])
+                read[name] = normalise_source(name, files[name])
             except ArchiveError as error:
                 faults[name] = error
-            else:
-                notes += [note] if note else []
     return read, faults
 
 

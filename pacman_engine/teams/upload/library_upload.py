@@ -80,7 +80,7 @@ def _in_file(data: bytes, filename: str) -> _Upload:
         _check_limits(found, factor=_BEFORE_INSTALLING)
         if not looks_canonical(data):  # A library that was downloaded from a site keeps its hash.
             inner = without_wrapper(found)
-            return _Upload(inner, arrange(inner), decoder.notes_about(one.path for one in inner))
+            return _Upload(inner, arrange(inner), decoder.notes(one.path for one in inner))
     elif name.endswith(".py"):
         found = [Member(name, len(data), lambda: data)]
     else:
@@ -128,7 +128,7 @@ def _build(found: Sequence[Member], notes: list[str]) -> Library:
             f"A library must be pure Python, but it has compiled code: {listed(programs)}.",
         )
     for path in filter(lambda path: path.endswith(".py"), files):
-        files[path] = normalise_source(path, files[path])[0]
+        files[path] = normalise_source(path, files[path])
     library = Library(files)
     if not library.modules:
         raise ArchiveError("no_python", "The library has no Python module that a team can import.")

@@ -8,9 +8,10 @@ import zlib
 from collections.abc import Iterable
 from zipfile import ZipInfo
 
-from pacman_engine.teams.upload.errors import quote_name
+from pacman_engine.teams.upload.errors import quote_names
 from pacman_engine.text_decoding import NotUnicode, decode_text
 
+_MAX_EXAMPLES = 3
 _UTF8_FLAG = 0x800
 _ZIP_DEFAULT = "cp437"
 """The encoding that the zip format defines for names without the UTF-8 flag."""
@@ -46,14 +47,16 @@ class NameDecoder:
     def zip_paths(self, infos: Iterable[ZipInfo]) -> list[str]:
         return [self.path(zip_name(info)) for info in infos]
 
-    def notes_about(self, paths: Iterable[str]) -> list[str]:
-        """Return a note for the uploader if one of the `paths` has a placeholder."""
-        unread = (path for path in paths if not self.undecoded.keys().isdisjoint(path.split("/")))
-        if (path := next(unread, None)) is None:
+    def notes(self, paths: Iterable[str]) -> list[str]:
+        """Return a note for the student if any of the paths contains a placeholder."""
+        affected = sorted(one for one in paths if self.undecoded.keys() & one.split("/"))
+        if not affected:
             return []
+        examples = ", ".join(quote_names(affected[:_MAX_EXAMPLES]))
         return [
-            f"The zip does not store its file names as Unicode, so one is read as "
-            f"{quote_name(path)}. If your code needs that file, name it with only English letters."
+            f"The zip file does not store its names as UTF-8, so some may be garbled: {examples}. "
+            "If your code opens or imports such a file, give it a name in plain ASCII, or upload "
+            "the folder instead of a zip file."
         ]
 
     def _name(self, data: bytes) -> str:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from pacman_engine.teams.upload.archive import read_upload
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
 from pacman_engine.teams.upload.file_selection import cleaned
+from pacman_engine.teams.upload.junk import is_attachment
 from pacman_engine.teams.upload.name_decoding import NameDecoder
 from pacman_engine.teams.upload.sizes import format_size
 from pacman_engine.teams.upload.untar import is_tar, tar_members
@@ -49,7 +50,8 @@ def merge(attempts: Sequence[Sequence[Member]], limits: Limits) -> Merged:
             remarks.append(f"An earlier attempt was ignored. {error.sentence}")
     layers = [layer for layer in layers if layer]
     merged = _overlay(layers) if len(layers) > 1 else Merged(layers[0] if layers else [])
-    return replace(merged, remarks=remarks)
+    names = (file.path.rpartition("/")[2] for file in merged.files if not is_attachment(file.path))
+    return replace(merged, remarks=[*remarks, *unpacker.decoder.notes(names)])
 
 
 def read_whole(file: Member, limits: Limits) -> bytes:
@@ -67,16 +69,16 @@ def too_large_error(file: Member, limits: Limits) -> ArchiveError:
     )
 
 
-def unpack(data: bytes, limits: Limits) -> list[Member]:
-    if is_tar(data):
-        return cleaned(tar_members(data, limits))
-    return cleaned(members(data, limits, NameDecoder().zip_paths))
+def unpack(data: bytes, limits: Limits, decoder: NameDecoder | None = None) -> list[Member]:
+    names = (decoder or NameDecoder()).zip_paths
+    return cleaned(tar_members(data, limits) if is_tar(data) else members(data, limits, names))
 
 
 class _Unpacker:
     def __init__(self, limits: Limits) -> None:
         self._limits = limits
         self._archives = self._bytes = 0
+        self.decoder = NameDecoder()
 
     def layers(self, files: list[Member], depth: int = 0) -> list[list[Member]]:
         """Return a list of the loose files, followed by a list of files for each archive.
@@ -122,7 +124,7 @@ class _Unpacker:
         data = read_whole(archive, self._limits)
         if not data.startswith(b"PK") and not is_tar(data):
             read_upload(data, archive.path, self._limits)  # Raises an error that names the format.
-        files = unpack(data, self._limits)
+        files = unpack(data, self._limits, self.decoder)
         self._bytes += sum(file.size for file in files) if is_tar(data) else len(data)
         return files
 

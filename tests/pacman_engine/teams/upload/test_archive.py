@@ -282,24 +282,24 @@ def zip_with_legacy_name(raw, extra=b""):
     return zipped(("myTeam.py", TEAM), (info, b"")).replace(b"x" * len(raw), raw)
 
 
-def test_a_name_in_utf_8_needs_no_flag():
-    team = read_upload(zip_with_legacy_name("añoß.txt".encode()), "t.zip")
-    assert (set(team.files), team.remarks) == ({"myTeam.py", "añoß.txt"}, ())
+@pytest.mark.parametrize(("name", "encoding"), [("añoß.txt", "utf-8"), ("Práctica.txt", "cp437")])
+def test_names_in_utf_8_or_the_zip_formats_own_encoding_are_read(name, encoding):
+    assert name in read_upload(zip_with_legacy_name(name.encode(encoding)), "t.zip").files
 
 
 @pytest.mark.parametrize(
-    ("name", "encoding"),
-    [
-        *(("Práctica.txt", "cp437"), ("São.txt", "cp850"), ("řešení.txt", "cp852")),
-        *(("Größe.txt", "cp1252"), ("отчёт.txt", "cp866"), ("说明.txt", "gbk")),
-        *(("レポート.txt", "cp932"), ("說明.txt", "cp950"), ("보고서.txt", "cp949")),
-    ],
+    ("name", "encoding"), [("보고서.txt", "cp949"), ("ポート.py", "cp932"), ("說明.txt", "cp950")]
 )
-def test_a_name_in_a_code_page_is_kept_with_a_note_instead_of_a_guess(name, encoding):
+def test_other_names_are_not_guessed_but_accepted_with_a_note(name, encoding):
     team = read_upload(zip_with_legacy_name(name.encode(encoding)), "t.zip")
-    (kept,), (note,) = set(team.files) - {"myTeam.py"}, team.remarks
-    assert (kept == name) is (encoding == "cp437")
-    assert "Unicode" in note
+    (other,) = set(team.files) - {"myTeam.py"}
+    assert other != name
+    assert any("UTF-8" in note and other in note for note in team.notes)
+
+
+def test_the_name_of_a_skipped_file_needs_no_note_about_its_encoding():
+    team = read_upload(zip_with_legacy_name("보고서.pdf".encode("cp949")), "t.zip")
+    assert not any("UTF-8" in note for note in team.notes)
 
 
 def test_the_unicode_path_extra_field_takes_precedence():

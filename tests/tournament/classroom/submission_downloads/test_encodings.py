@@ -42,5 +42,7 @@ def test_documents_junk_and_the_contents_of_students_zips_need_no_encoding(tmp_p
     files = {"Owls/myTeam.py": agent("a"), "Owls/Übung.pdf": b"1", "Owls/.git/é": b"1"}
     (tmp_path / "teams.zip").write_bytes(zipped_in("cp850", files | {"Bats.zip": own}))
     (tmp_path / "Foxes.zip").write_bytes(own)
-    assert Result(tmp_path / "teams.zip").names == {"Owls", "Bats"}
+    teams = Result(tmp_path / "teams.zip").teams
+    assert set(teams) == {"Owls", "Bats"}
+    assert sum("UTF-8" in remark for remark in teams["Bats"].remarks) == 1
     assert Result(tmp_path / "Foxes.zip").names == {"Foxes"}
