@@ -70,6 +70,7 @@ from tests.system.released.comparison import (
     csv_difference,
     difference,
     row_differences,
+    stored_rows,
 )
 from tests.system.released.course_game import course_file, default_games, libraries
 from tests.system.released.dump import load_dump
@@ -262,6 +263,13 @@ def rows(expected: dict[str, Any]) -> Iterator[str]:
         yield from difference(f"rows of {label}", found, count)
     for label, values in expected["values"].items():
         yield from row_differences(label, values)
+    if "parts" in (gradings := expected["values"].get("grades.Grading", {})).get("fields", ()):
+        at = gradings["fields"].index("parts")
+        for old, (new,) in zip(
+            gradings["rows"], stored_rows("grades.Grading", ["parts"]), strict=True
+        ):
+            kept = [part for part in new or () if "is_converted" not in part]
+            yield from difference("the parts of a scheme", kept, old[at] or [])
 
 
 def exports(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
