@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import sys
 from io import StringIO
 from pathlib import Path
 from typing import Any
@@ -11,7 +12,9 @@ from typing import Any
 import pytest
 from django.core.management import call_command
 
-from tests.live_site import free_port
+from tests.live_site import ROOT, free_port, is_listening
+from tests.migrated_db import copy_migrated_db
+from tests.subprocesses import Program
 from tests.tournament.core.test_env import load_settings
 from tournament.core import listen_address
 from tournament.processes.doctor import proxy
@@ -69,6 +72,21 @@ def test_the_port_option_reaches_the_site_url_of_child_processes(
     call_command(command, "--port", "8001", stdout=StringIO(), skip_checks=True)
     site = json.loads(load_settings(tmp_path, "s.SITE_URL", **started[0]).stdout)
     assert site == "http://127.0.0.1:8001"
+
+
+@pytest.mark.stack
+def test_doctor_causes_no_traceback_on_a_healthy_site(tmp_path: Path, settings: Any):
+    port = settings.WEB_PORT = free_port()
+    settings.SITE_URL = f"http://localhost:{port}"
+    copy_migrated_db(var := tmp_path / "var")
+    variables = {"VAR_DIR": str(var), "DATABASE_URL": "", "WEB_PORT": str(port)}
+    variables |= {"SITE_URL": settings.SITE_URL, "SECRET_KEY": settings.SECRET_KEY}
+    with Program(
+        [sys.executable, str(ROOT / "manage.py"), "web", "--skip-checks"], variables
+    ) as web:
+        web.await_true(lambda: is_listening(port))
+        proxy.findings()
+        assert web.await_line("Method Not Allowed|Traceback")[0] != "Traceback"
 
 
 def test_doctor_reports_a_site_url_that_does_not_match_the_listen_address(settings: Any):

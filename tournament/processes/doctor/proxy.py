@@ -189,6 +189,7 @@ def _accepts_body_size(path: str, nbytes: int) -> bool:
     with closing(_connection()) as connection:
         connection.putrequest("POST", path)
         connection.putheader("Content-Length", str(nbytes))
+        connection.putheader("Content-Type", "multipart/form-data; boundary=doctor")
         connection.putheader("Expect", "100-continue")
         connection.endheaders()
         connection.sock.settimeout(REJECTION_TIMEOUT)
