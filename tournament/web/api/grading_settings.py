@@ -155,6 +155,7 @@ def validated_rules(body: NewGrading, grading: Grading) -> tuple[dict[str, Any],
     """Return the arguments for `grading_services.save`, and the page's doubts about them."""
     if body.marks and body.marks.parts is not None:
         grading.parts = write_parts(_read_parts(body.marks.parts, grading), int)
+        _reject_repeated_measures(body.marks, grading)
     blank = GradingForm(None, grading=grading, needs_weight=False)
     marks = body.marks or _default_marks(blank)
     values, names = _editor_values(marks, grading)
@@ -179,10 +180,18 @@ def validated_rules(body: NewGrading, grading: Grading) -> tuple[dict[str, Any],
     return form.settings, form.doubts
 
 
+def _reject_repeated_measures(marks: GradingMarks, grading: Grading) -> None:
+    """Refuse a short key beside a part with its measure, which it might be meant to replace."""
+    measures = {part.measure for part in grading.scheme.parts}
+    if keys := [key for key, one in _SHORT_KEYS.items() if one in measures and getattr(marks, key)]:
+        message = "`parts` already has this measure. Give both as parts."
+        raise invalid(*((f"marks.{key}", message) for key in keys))
+
+
 def _editor_values(marks: GradingMarks, grading: Grading) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the inputs of the marks editor, and the API's names for the form's fields.
 
-    The inputs have the parts of `grading`. A short key replaces the first part with its measure.
+    The inputs have the parts of `grading`, and then one for each short key.
     """
     texts = list(map(PartText.of, grading.scheme.parts))
     names = _NAMES | ({} if texts else {"parts": "marks.points"})
@@ -191,12 +200,12 @@ def _editor_values(marks: GradingMarks, grading: Grading) -> tuple[dict[str, Any
     for team, (slug, value) in zip(keys, marks.thresholds.items(), strict=True):
         given[f"threshold_{team}"], names[f"threshold_{team}"] = value, f"marks.thresholds.{slug}"
     for key, measure in _SHORT_KEYS.items():
-        at = next((at for at, text in enumerate(texts) if text.measure is measure), len(texts))
+        at = len(texts)
         if measure is Measure.BASELINES:
-            if at == len(texts) and any(marks.thresholds.values()):
+            if any(marks.thresholds.values()):
                 texts.append(PartText(measure))
         elif value := getattr(marks, key):
-            texts[at : at + 1] = [PartText(measure, {"brief": "1"})]
+            texts.append(PartText(measure, {"brief": "1"}))
             given[f"part_{at}_marks"] = value
             names[f"part_{at}_marks"] = names[f"part_{at}_measure"] = f"marks.{key}"
     return {**dict(input_values(texts)), **given, "maximum": marks.maximum}, names

@@ -277,17 +277,16 @@ def test_the_api_takes_and_returns_parts(cup, baselines, ada):
         assert [one["field"] for one in post(**marks).json()["errors"]] == [field]
 
 
-def test_a_short_key_of_the_api_changes_only_its_own_part(cup, baselines, ada):
+def test_a_short_key_of_the_api_adds_a_part_and_never_replaces_one(cup, baselines, ada):
     weak, strong = baselines
     ladder = {"measure": "best-baseline", "steps": [[weak.slug, 3]], "extra_credit": True}
     shared = {"measure": "baselines-beaten", "marks": 6, "baselines": [strong.slug]}
     parts = [{"measure": "rank", "steps": [[1, 2]]}, ladder, shared]
-    marks = {"parts": parts, "rank": 5, "participation": 7, "thresholds": {strong.slug: 4}}
-    path = f"{API}/tournaments/{cup.slug}/gradings"
-    created = api_client(ada).post(path, {"marks": marks}, content_type="application/json")
-    assert created.json()["parts"] == [
-        *parts_of(rank=5),
-        ladder | {"steps": [[weak.slug, 3], [strong.slug, 4]]},
-        shared,
-        *parts_of(participation=7),
-    ]
+
+    def post(**keys):
+        path, body = f"{API}/tournaments/{cup.slug}/gradings", {"marks": {"parts": parts, **keys}}
+        return api_client(ada).post(path, body, content_type="application/json").json()
+
+    errors = post(rank=5, thresholds={strong.slug: 4})["errors"]
+    assert {one["field"] for one in errors} == {"marks.rank", "marks.thresholds"}
+    assert post(participation=7)["parts"] == [*parts, *parts_of(participation=7)]
