@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "3340c6baff5c63740febd1721caadec555a90bb9bdc88b2d5f5dc0d3af794e51"
+IMAGE = "2dc0abae16e5939de078d0397d57e3d61539ff79774581a2de99cafb5c1d4781"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "2d293338c0cb458d08d6d682c6a7a76be779e0251414e4dc656db2535a158884"
+DEMO_FINGERPRINT = "b7c92b30010a3264084391806514ac579d23e1f9d7f8b5881d779f5cb276815e"
 """The fingerprint that `make demo` prints."""

@@ -37,7 +37,7 @@ def folded(text: str) -> str:
 
 def outline_of(data: bytes) -> Outline:
     with suppress(ArchiveError):  # An undeclared encoding affects only comments and strings.
-        data = normalise_source("", data)
+        data = normalise_source("", data)[0]
     classes, constants = set(), {}
     bodies: dict[str, tuple[str, list[str]]] = {}
     owner, body, body_indent = "", None, 0

@@ -153,7 +153,7 @@ def _build_team(
         files, notes, main = _trim_to_needed(found, limits, main, refusal)
     if not any(name.endswith(".py") for name in files):
         raise _no_python_error(found)
-    files, faults = _normalise_sources(files)
+    files, faults = _normalise_sources(files, notes)
     try:
         main_path = named_file(files, main) if main else choose_main_file(files)
     except ArchiveError as error:
@@ -206,9 +206,9 @@ def _no_python_error(found: list[Member]) -> ArchiveError:
 
 
 def _normalise_sources(
-    files: Mapping[str, bytes],
+    files: Mapping[str, bytes], notes: list[str]
 ) -> tuple[dict[str, bytes], dict[str, ArchiveError]]:
-    """Convert all Python files to an encoding that the sandbox can read.
+    """Convert all Python files to an encoding that the sandbox can read, adding remarks to `notes`.
 
     Return `(files by path, errors by path)`. The errors are for files that could not be converted.
     """
@@ -217,9 +217,11 @@ def _normalise_sources(
     for name in sorted(files):
         if name.endswith(".py"):
             try:
-                read[name] = normalise_source(name, files[name])
+                read[name], note = normalise_source(name, files[name])
             except ArchiveError as error:
                 faults[name] = error
+            else:
+                notes += [note] if note else []
     return read, faults
 
 

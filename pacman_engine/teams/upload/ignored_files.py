@@ -87,6 +87,6 @@ def _needed(members: Sequence[Member], ignored: set[str], limits: Limits, main: 
 
 def _decoded(path: str, data: bytes) -> bytes:
     try:
-        return normalise_source(path, data)
+        return normalise_source(path, data)[0]
     except ArchiveError:
         return data

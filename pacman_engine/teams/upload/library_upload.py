@@ -128,7 +128,7 @@ def _build(found: Sequence[Member], notes: list[str]) -> Library:
             f"A library must be pure Python, but it has compiled code: {listed(programs)}.",
         )
     for path in filter(lambda path: path.endswith(".py"), files):
-        files[path] = normalise_source(path, files[path])
+        files[path] = normalise_source(path, files[path])[0]
     library = Library(files)
     if not library.modules:
         raise ArchiveError("no_python", "The library has no Python module that a team can import.")

@@ -7,12 +7,12 @@ UTF-8 with their line numbers preserved, so that every host runs the same text.
 from __future__ import annotations
 
 import codecs
+import json
 import re
 import tokenize
 from contextlib import suppress
 
 from pacman_engine.teams.upload.errors import ArchiveError, quote_name
-from pacman_engine.text_decoding import NotUnicode, decode_text
 
 # Encodings that need no conversion, because the sandbox has their codecs.
 _SANDBOX_ENCODINGS = frozenset({"utf-8", "utf-8-sig", "ascii", "iso8859-1", "iso8859-15", "cp1252"})
@@ -38,30 +38,32 @@ _OTHER_FORMATS = {
     b"%pdf-": "a PDF document. Copy the code into a plain text file",
     b'{"cells"': "a Jupyter notebook. Export it as a Python file",
 }
+_NOT_PLAIN = re.compile(rb"[\0\x80-\xff]")
 _HEAD = 4000  # Bytes searched for the first two lines.
+_NOT_ASCII = re.compile(rb"(?<![^\r\n])[\x00-\t\v\f\x0e-\x7f]*+[\x80-\xff][^\r\n]*")  # One line.
+_TO_COMMENT = re.compile(
+    rb"""(?:[^'"#]++|'(?:[^\\']++|\\.)*+'|"(?:[^\\"]++|\\.)*+")*+#""", re.DOTALL
+)
+_MAX_REPAIRS = 10_000  # Lines.
 
 
-def normalise_source(name: str, data: bytes) -> bytes:
-    """Convert a Python file to an encoding that the sandbox can read.
+def normalise_source(name: str, data: bytes) -> tuple[bytes, str]:
+    """Convert a Python file to an encoding that the sandbox can read, and return `(source, note)`.
 
-    Raises `ArchiveError`, naming the line where possible, if Python could not decode the file.
+    The note for the student is "" unless characters were lost. Raises `ArchiveError`, naming the
+    line where possible, if the file cannot be decoded.
     """
     _check_kind(name, data)
-    if 0 in data:  # Source code has null bytes only in UTF-16 and UTF-32.
-        with suppress(NotUnicode):
-            data = _as_utf8(decode_text(data))
-        return _reject_null_bytes(name, data)
-    encoding = _encoding_of(name, data)
+    encoding = json.detect_encoding(data)  # UTF-16 and UTF-32, which Python itself cannot run
+    declared = _declared_encoding(name, data) if encoding.startswith("utf-8") else ""
+    if encoding == "utf-8":
+        encoding = declared
     try:
         text = data.decode(encoding)
-    except UnicodeDecodeError as error:
-        raise ArchiveError(
-            "source_encoding",
-            f"{quote_name(name)}, line {_line(error.object, error.start)}, is not valid "
-            f"{encoding.removesuffix('-sig').upper()}. Open the file in your editor and save it as "
-            "UTF-8. If it has a coding comment at the top, change that to utf-8.",
-        ) from error
-    return data if encoding in _SANDBOX_ENCODINGS else _as_utf8(text)
+    except UnicodeDecodeError:
+        return _repair_comments(name, data)
+    is_readable = encoding in _SANDBOX_ENCODINGS and declared in (encoding, "utf-8")
+    return _reject_null_bytes(name, data if is_readable else _as_utf8(text)), ""
 
 
 def _check_kind(name: str, data: bytes) -> None:
@@ -71,22 +73,18 @@ def _check_kind(name: str, data: bytes) -> None:
             raise ArchiveError("source_kind", f"{quote_name(name)} is not Python code but {what}.")
 
 
-def _encoding_of(name: str, data: bytes) -> str:
-    """Return the encoding in which Python reads the file, or raise `ArchiveError`."""
-    mark = codecs.BOM_UTF8 * data.startswith(codecs.BOM_UTF8)
-    # Undecodable bytes are reported later, with their line.
-    head = data[:_HEAD].decode("ascii", "ignore").encode()
-    lines = iter((mark + head).splitlines(keepends=True))
-    with suppress(SyntaxError, LookupError, ValueError):
-        encoding = codecs.lookup(tokenize.detect_encoding(lines.__next__)[0]).name
-        if encoding in _ACCEPTED_ENCODINGS:
-            return encoding
-    declared = found[1].decode() if (found := _DECLARATION.match(head)) else ""
+def _declared_encoding(name: str, data: bytes) -> str:
+    """Return the codec in which Python would read the file without its byte order mark."""
+    # Python would also reject an undecodable comment or a null byte here, with no line number.
+    lines = _NOT_PLAIN.sub(b"", data[:_HEAD]).splitlines(keepends=True)
+    with suppress(SyntaxError, LookupError, UnicodeError):
+        declared, _ = tokenize.detect_encoding(iter(lines).__next__)
+        if (codec := codecs.lookup(declared).name) in _ACCEPTED_ENCODINGS:
+            return codec
     raise ArchiveError(
         "source_encoding",
-        f"{quote_name(name)} declares the encoding {quote_name(declared)}, which is not supported "
-        "or is not the file's own. Save the file as UTF-8, and change the coding comment at the "
-        "top to utf-8.",
+        f"{quote_name(name)} declares an encoding that is not supported. Save the file as UTF-8, "
+        "and change the coding comment at the top to utf-8.",
     )
 
 
@@ -110,3 +108,33 @@ def _reject_null_bytes(name: str, data: bytes) -> bytes:
 def _line(data: bytes, offset: int) -> int:
     ends = [data.count(end, 0, offset) for end in (b"\n", b"\r", b"\r\n")]
     return ends[0] + ends[1] - ends[2] + 1
+
+
+def _repair_comments(name: str, data: bytes) -> tuple[bytes, str]:
+    """Replace undecodable characters in comments, and return `(source, note for the student)`.
+
+    Comments do not affect a match, so their encoding need not be known, and staff who import a
+    team cannot have it saved again. Raises `ArchiveError` if undecodable characters also
+    appear outside comments.
+    """
+    repaired = _NOT_ASCII.sub(_repair_comment, data, _MAX_REPAIRS)
+    try:
+        text = repaired.decode("utf-8")
+    except UnicodeDecodeError as error:
+        raise ArchiveError(
+            "source_encoding",
+            f"{quote_name(name)}, line {_line(repaired, error.start)}, is not valid UTF-8, and "
+            "the file does not declare another encoding. Open the file in your editor and save "
+            "it as UTF-8.",
+        ) from error
+    note = (
+        f"{quote_name(name)} is not saved as UTF-8. The code still works, but some characters in "
+        "its comments were lost. Save the file as UTF-8 to keep them."
+    )
+    return _reject_null_bytes(name, _as_utf8(text)), note if repaired != data else ""
+
+
+def _repair_comment(line: re.Match[bytes]) -> bytes:
+    code = _TO_COMMENT.match(line[0])
+    end = code.end() if code else len(line[0])
+    return line[0][:end] + line[0][end:].decode("utf-8", "replace").encode()

@@ -136,7 +136,7 @@ class _Reader:
             self._skip_fault(file, error)
             return
         with suppress(ArchiveError):  # Code that cannot run may still have been copied.
-            data = normalise_source(file.path, data)
+            data = normalise_source(file.path, data)[0]
         if sources.setdefault(file.path, data) != data:
             self._skip(file, REPLACED)
         self.code.locations.setdefault(file.path, file.location)

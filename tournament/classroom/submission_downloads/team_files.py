@@ -182,6 +182,6 @@ def _as_submitted(path: str, data: bytes, candidates: list[Member]) -> bytes:
     for candidate in candidates:
         original = peek(candidate, 4 * len(data) + 1000)  # UTF-32 takes four bytes per character.
         with suppress(ArchiveError):
-            if original == data or normalise_source(path, original) == data:
+            if original == data or normalise_source(path, original)[0] == data:
                 return original
     return data
