@@ -8,7 +8,7 @@ import unicodedata
 from contextlib import suppress
 from typing import NamedTuple
 
-from pacman_engine.text_decoding import NotUnicode
+from pacman_engine.text_decoding import NotUnicode, decode_text
 
 _FOR_TEXT = {
     "cp1252": "Western European",
@@ -19,6 +19,7 @@ _FOR_TEXT = {
     "cp1253": "Greek",
     "cp1255": "Hebrew",
     "cp1256": "Arabic, Persian",
+    "mac_roman": "Western European (Mac)",
 }
 # Windows writes the names in a zip file in these code pages.
 _FOR_FILE_NAMES = {
@@ -44,11 +45,12 @@ CODE_PAGES = {
     **_FOR_TEXT,
     **_FOR_BOTH,
     **_FOR_FILE_NAMES,
-    "mac_roman": "Western European (Mac)",
     "gb18030": "Chinese (GB 18030)",
 }
 """The label of each encoding, by its name."""
 
+_OTHER_NAMES = {"iso8859-1": "cp1252", "utf-8": "", "utf-8-sig": "", "utf-16": "", "utf-32": ""}
+"""As in browsers, Latin-1 means its Windows superset. Unicode needs no code page."""
 _SEPARATORS = re.compile(rb'[\0-\x1f",;:]+')  # None of these is part of a double-byte character.
 _SAMPLE_LENGTH = 40
 _MIN_SAMPLES = 2
@@ -65,9 +67,11 @@ class Reading(NamedTuple):
 
 
 def code_page(name: str) -> str:
-    """Return the key in `CODE_PAGES` for any name of that encoding. Raises ValueError."""
+    """Return the key in `CODE_PAGES` for any name of it, or "" for Unicode. Raises ValueError."""
     with suppress(LookupError, ValueError):
         codec = codecs.lookup(name).name
+        if codec in _OTHER_NAMES:
+            return _OTHER_NAMES[codec]
         for key in CODE_PAGES:
             if codecs.lookup(key).name == codec:
                 return key
@@ -77,14 +81,17 @@ def code_page(name: str) -> str:
 def readings_of(error: NotUnicode) -> list[Reading]:
     """Return a reading for each encoding that can decode the text, with Western European first.
 
-    If two encodings read a name differently, their samples differ too.
+    If two encodings read a name differently, their samples differ too. Of those that read the whole
+    text alike, only the first is listed.
     """
     usual = (_FOR_FILE_NAMES if error.is_file_names else _FOR_TEXT) | _FOR_BOTH
     candidates = b"\n".join(_candidates(error))
-    texts = {}
+    texts, seen = {}, set()
     for encoding in usual | CODE_PAGES:
         with suppress(UnicodeDecodeError):
-            error.data.decode(encoding)
+            if (whole := hash(error.data.decode(encoding))) in seen:
+                continue
+            seen.add(whole)
             text = unicodedata.normalize("NFC", candidates.decode(encoding))
             texts[encoding] = [line[:_SAMPLE_LENGTH] for line in text.split("\n")]
     shown = _distinguishing(list(texts.values()))
@@ -103,11 +110,24 @@ def advice_for(error: NotUnicode) -> str:
 
 def cause_of(error: NotUnicode) -> str:
     subject = "Some file or folder names are" if error.is_file_names else "The file is"
-    return f"{subject} not Unicode, so the encoding is ambiguous."
+    failure = f" It cannot be read as {error.chosen}." if error.chosen else ""
+    return f"{subject} not Unicode, so the encoding is ambiguous.{failure}"
+
+
+def damage_of(error: NotUnicode) -> str:
+    """Return the message for a file that `is_damaged`."""
+    intact, _, _ = decode_text(error.data, errors="replace").partition("\N{REPLACEMENT CHARACTER}")
+    line = intact.count("\n") + 1
+    return (
+        f"The file is Unicode, but line {line} is damaged or in another encoding. "
+        "Correct that line, and save the file again."
+    )
 
 
 def request_for_encoding(error: NotUnicode, parameter: str) -> str:
     """Return the error message of a command or endpoint whose `parameter` takes the encoding."""
+    if error.is_damaged:
+        return damage_of(error)
     readings = (one for one in readings_of(error) if one.is_usual)
     choices = "; ".join(
         f"{one.encoding} ({one.label}) “{', '.join(one.samples)}”" for one in readings

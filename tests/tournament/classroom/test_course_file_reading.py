@@ -4,7 +4,6 @@ from decimal import Decimal
 
 import pytest
 
-from pacman_engine.text_decoding import NotUnicode
 from tests.tournament.classroom.marks.facts import facts
 from tournament.classroom.course_files.own_layouts import layout_file, spelt_as_own
 from tournament.classroom.course_files.reading import (
@@ -46,11 +45,9 @@ def test_a_byte_order_mark_gives_the_encoding(encoding):
     assert decode("\N{BYTE ORDER MARK}Café".encode(encoding)) == "Café"
 
 
-def test_a_file_that_is_not_unicode_needs_its_encoding():
+def test_a_file_without_a_byte_order_mark_must_be_in_utf_8():
     assert decode("Café".encode()) == "Café"
-    assert decode("Café".encode("cp1252"), "cp1252") == "Café"
-    with pytest.raises(NotUnicode):
-        decode("Café".encode("cp1252"))
+    assert "UTF-8" in error_of(decode, "Café".encode("latin-1"))
 
 
 def test_a_file_may_have_exactly_the_maximum_size():

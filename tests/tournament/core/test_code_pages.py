@@ -2,8 +2,8 @@
 
 import pytest
 
-from pacman_engine.text_decoding import NotUnicode
-from tournament.core.code_pages import code_page, readings_of
+from pacman_engine.text_decoding import NotUnicode, decode_text
+from tournament.core.code_pages import code_page, readings_of, request_for_encoding
 
 NAMES = {
     "cp1252": "Inés Núñez",
@@ -30,7 +30,23 @@ def samples(text, encoding, **kind):
 
 @pytest.mark.parametrize(("encoding", "name"), NAMES.items(), ids=list(NAMES))
 def test_every_windows_code_page_shows_a_name_from_the_file(encoding, name):
-    assert samples(f"Name;Email\r\n{name};a@x.edu\r\n", encoding)[encoding] == [name]
+    assert [name] in samples(f"Name;Email\r\n{name};a@x.edu\r\n", encoding).values()
+
+
+def test_encodings_that_read_a_file_alike_are_offered_once():
+    found = samples("Name\nMüller", "cp1252")
+    assert [encoding for encoding, names in found.items() if names == ["Müller"]] == ["cp1252"]
+
+
+def test_a_western_file_from_a_mac_is_among_the_usual_choices():
+    readings = readings_of(NotUnicode("Name\nJörg Müller".encode("mac_roman")))
+    assert ["Jörg Müller"] in [one.samples for one in readings if one.is_usual]
+
+
+def test_an_encoding_that_cannot_read_the_file_is_named():
+    with pytest.raises(NotUnicode) as caught:
+        decode_text("Zoé".encode("cp1252"), "cp932")
+    assert "cp932" in request_for_encoding(caught.value, "--encoding")
 
 
 def test_western_comes_first_and_an_encoding_that_cannot_read_the_file_is_left_out():
@@ -48,6 +64,7 @@ def test_a_late_name_is_shown_if_only_it_tells_two_encodings_apart():
 
 def test_an_encoding_can_be_given_by_any_of_its_names():
     assert [*map(code_page, ["Windows-1252", "GBK", "949"])] == ["cp1252", "cp936", "cp949"]
+    assert (code_page("latin-1"), code_page("UTF8")) == ("cp1252", "")
     for name in ("punycode", "klingon", "a\0"):
         with pytest.raises(ValueError, match="cp1252"):
             code_page(name)

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from pacman_engine.agents import team_names
-from pacman_engine.text_decoding import decode_text
+from pacman_engine.text_decoding import NotUnicode, decode_text
 from tournament.classroom.marks.document import (
     DocumentError,
     hyphenated,
@@ -93,13 +93,14 @@ def built_in_team(text: str) -> str | None:
     return next((name for name in team_names() if name_key(name) == name_key(text)), None)
 
 
-def decode(data: bytes, encoding: str = "") -> str:
-    """Return a course file's text. Raises DocumentError, or NotUnicode if it needs `encoding`."""
+def decode(data: bytes) -> str:
+    """Return a course file's text, which TOML requires to be Unicode. Raises DocumentError."""
     if len(data) > MAX_BYTES:
         raise DocumentError(TOO_LARGE)
-    if "\0" in decode_text(data, errors="replace"):
-        raise DocumentError("The file is not text. Save it as plain text in UTF-8.")
-    return decode_text(data, encoding)
+    try:
+        return decode_text(data)
+    except NotUnicode as error:
+        raise DocumentError("The file is not Unicode text. Save it as UTF-8.") from error
 
 
 def read_course_file(text: str, *, for_site: bool = False) -> CourseFile:

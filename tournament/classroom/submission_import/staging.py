@@ -77,6 +77,16 @@ class StagedDownload:
             write_atomically(self.folder / "answers.json", json.dumps(answers).encode())
         return answers
 
+    def encoding(self) -> list[str]:
+        """Return the chosen encoding and the ticket for choosing again, or [] if there is none."""
+        try:
+            return list(json.loads((self.folder / "encoding.json").read_bytes()))
+        except FileNotFoundError:
+            return []
+
+    def save_encoding(self, encoding: str, ticket: str) -> None:
+        write_atomically(self.folder / "encoding.json", json.dumps([encoding, ticket]).encode())
+
     def copy_to_store(self, found: FoundTeam) -> None:
         try:
             store.put((self.folder / found.sha256).read_bytes())

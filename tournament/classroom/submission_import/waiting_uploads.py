@@ -37,6 +37,12 @@ def keep(files: Sequence[UploadedFile[Any]], *, course: int, page: str) -> str:
             return ticket
     folder = folder_of(course) / secrets.token_hex(16)
     folder.mkdir(mode=0o700, parents=True)
+    return keep_in(folder, files, course=course, page=page)
+
+
+def keep_in(folder: Path, files: Sequence[UploadedFile[Any]], *, course: int, page: str) -> str:
+    """Keep the files in one of the course's import folders, which restoring them will delete."""
+    names = [file.name for file in files]
     for at, file in enumerate(files):
         with (folder / str(at)).open("wb") as copy:
             copy.writelines(file.chunks())

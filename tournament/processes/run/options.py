@@ -12,7 +12,6 @@ from typing import Any, NoReturn
 
 from pacman_engine.layout import layout_names
 from pacman_engine.rules import Rules, UnknownRules
-from pacman_engine.text_decoding import NotUnicode
 from tournament.classroom.course_files.keys import LIST_KEYS, PATH_KEYS, SITE_ONLY
 from tournament.classroom.course_files.own_layouts import spelt_as_own
 from tournament.classroom.course_files.reading import (
@@ -24,7 +23,7 @@ from tournament.classroom.course_files.reading import (
     read_course_file,
 )
 from tournament.classroom.marks.document import DocumentError
-from tournament.core.code_pages import code_page, request_for_encoding
+from tournament.core.code_pages import code_page
 from tournament.core.cpu_affinity import core_count
 from tournament.domain.accounts.personal_names import TeamNames
 from tournament.domain.tournaments.settings_table import (
@@ -235,7 +234,7 @@ def parse_options(arguments: Sequence[str], program: str) -> Options:
     """
     given = _parse(arguments, program)
     if config := given.pop("config", None):
-        given = _combined(*_read_config(config, program, given.get("encoding", "")), given)
+        given = _combined(*_read_config(config, program), given)
     settings = {one.name: given.pop(key) for key, one in SETTING_OPTIONS.items() if key in given}
     options = Options(**given, settings=_DEFAULTS | settings)
     if not options.submissions:
@@ -278,11 +277,11 @@ def _parse(arguments: Sequence[str], program: str) -> dict[str, Any]:
     return {name: value for name, value in given.items() if value != []}
 
 
-def _read_config(path: Path, program: str, encoding: str) -> tuple[CourseFile, dict[str, Any]]:
+def _read_config(path: Path, program: str) -> tuple[CourseFile, dict[str, Any]]:
     """Return a TOML file and its options. Its relative paths start at the file's own folder."""
     try:
         with path.open("rb") as opened:
-            file = read_course_file(decode(opened.read(MAX_BYTES + 1), encoding))
+            file = read_course_file(decode(opened.read(MAX_BYTES + 1)))
         folder = path.absolute().parent
         arguments = [
             argument
@@ -293,8 +292,6 @@ def _read_config(path: Path, program: str, encoding: str) -> tuple[CourseFile, d
         return file, _parse(arguments, program)
     except OSError as error:
         raise RunError(f"Cannot read {path}: {error.strerror}.") from error
-    except NotUnicode as error:
-        raise RunError(f"{path}: {request_for_encoding(error, '--encoding')}") from error
     except (DocumentError, RunError) as error:
         raise RunError(f"{path}: {error}") from error
 

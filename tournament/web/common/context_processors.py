@@ -93,6 +93,11 @@ class Frame:
         return self.request.path.startswith("/guide/")
 
     @property
+    def encoding_choice(self) -> object:
+        """The encoding of a previewed file, if `encoding_question.offer_change` has set one."""
+        return vars(self.request).get("encoding_choice")
+
+    @property
     def several(self) -> bool:
         return len(course_access(self.request.user)) > 1
 

@@ -22,6 +22,7 @@ from .current_course import course_of
 from .forms.origin import origin_of
 
 _FILES, _TICKET, _ANSWER = "file", "waiting_upload", "encoding"
+_CHOICE = "encoding_choice"
 _NOT_REPEATED = ("csrfmiddlewaretoken", _TICKET, _ANSWER)
 
 
@@ -29,6 +30,13 @@ def chosen_encoding(posted: Mapping[str, Any]) -> str:
     """Return the user's answer to the question, or "" if there is none."""
     answer: str = posted.get(_ANSWER, "")
     return answer if answer in code_pages.CODE_PAGES else ""
+
+
+def offer_change(request: HttpRequest, encoding: str, ticket: str, action: str) -> None:
+    """Make the page name the chosen encoding, with a button that has `action` ask again."""
+    fields = _fields(request, ticket) if action == request.get_full_path() else [(_TICKET, ticket)]
+    label = code_pages.CODE_PAGES[encoding]
+    vars(request)[_CHOICE] = {"label": label, "action": action, "fields": fields}
 
 
 def asks_for_encoding(view: View) -> View:
@@ -49,6 +57,8 @@ def asks_for_encoding(view: View) -> View:
                     messages.error(request, str(refusal))
                     return redirect(_form_page(request))
                 stack.callback(request.FILES.pop, _FILES)  # A retry restores them again.
+                if encoding := chosen_encoding(request.POST):
+                    offer_change(request, encoding, ticket, request.get_full_path())
             try:
                 return view(request, *args, **kwargs)
             except NotUnicode as error:
@@ -66,21 +76,24 @@ def _form_page(request: HttpRequest) -> str:
     return (origin and origin.page) or request.get_full_path()
 
 
+def _fields(request: HttpRequest, ticket: str) -> list[tuple[str, str]]:
+    posted = ((name, value) for name, values in request.POST.lists() for value in values)
+    return [*(pair for pair in posted if pair[0] not in _NOT_REPEATED), (_TICKET, ticket)]
+
+
 def _ask(request: HttpRequest, error: NotUnicode) -> HttpResponse:
+    vars(request).pop(_CHOICE, None)
+    if error.is_damaged:
+        messages.error(request, code_pages.damage_of(error))
+        return redirect(_form_page(request))
     files, readings = request.FILES.getlist(_FILES), code_pages.readings_of(error)
-    fields = [
-        (name, value)
-        for name, values in request.POST.lists()
-        for value in values
-        if name not in _NOT_REPEATED
-    ]
     context = {
         "file_names": ", ".join(file.name or "" for file in files),
         "cause": code_pages.cause_of(error),
         "advice": code_pages.advice_for(error),
         "usual": [one for one in readings if one.is_usual],
         "others": [one for one in readings if not one.is_usual],
-        "fields": [*fields, (_TICKET, waiting_uploads.keep(files, **_place(request)))],
+        "fields": _fields(request, waiting_uploads.keep(files, **_place(request))),
         "form_page": _form_page(request),
     }
     response = render(request, "encodings/question.html", context)

@@ -16,7 +16,6 @@ from tournament.core.errors import Refusal
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding
 from tournament.web.games.change_message import change_message
 from tournament.web.tournaments.imported_tournament import remember
 
@@ -42,13 +41,11 @@ def download(request: HttpRequest) -> HttpResponse:
 
 @require_POST
 @requires(Resource.MANAGE)
-@asks_for_encoding
 def upload(request: SignedInRequest) -> HttpResponse:
     """Preview the course file posted as `file`, or import it once it is posted back as `text`."""
     course, is_preview = course_of(request), "text" not in request.POST
     try:
-        data = _uploaded(request) if is_preview else _confirmed(request)
-        text = decode(data, chosen_encoding(request.POST))
+        text = decode(_uploaded(request) if is_preview else _confirmed(request))
         file = read_course_file(text, for_site=True)
         done = import_file(file, course=course, actor=request.user, is_preview=is_preview)
     except DocumentError as error:

@@ -8,11 +8,12 @@ from django.conf import settings
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils.text import slugify
 from django.views.decorators.http import require_http_methods
 
 from tournament.classroom.submission_downloads.contents import DownloadError
-from tournament.classroom.submission_import import staging
+from tournament.classroom.submission_import import staging, waiting_uploads
 from tournament.classroom.submission_import.import_plan import plan_import
 from tournament.classroom.submission_import.services import import_submissions
 from tournament.core.errors import Refusal
@@ -20,7 +21,7 @@ from tournament.domain.games.selectors import game_of
 from tournament.domain.permissions import Resource
 from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of
-from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding
+from tournament.web.common.encoding_question import asks_for_encoding, chosen_encoding, offer_change
 from tournament.web.common.upload_handler import upload_limit
 
 from .forms import AssignForm, DownloadForm
@@ -50,6 +51,10 @@ def upload(request: HttpRequest) -> HttpResponse:
         try:
             with staging.READ_LOCK:
                 staged = staging.stage(course, file.name, file.chunks(), encoding)
+            if encoding:
+                page = reverse("submission_import:upload")
+                ticket = waiting_uploads.keep_in(staged.folder, [file], course=course.pk, page=page)
+                staged.save_encoding(encoding, ticket)
             return redirect("submission_import:review", staged.token)
         except DownloadError as error:
             form.add_error("file", str(error))
@@ -92,6 +97,8 @@ def review(request: SignedInRequest, token: str) -> HttpResponse:
             return redirect("agents:instructor")
         if staging.load(course, token) is None:  # a simultaneous request imported it
             return _gone(request)
+    if chosen := staged.encoding():
+        offer_change(request, chosen[0], chosen[1], reverse("submission_import:upload"))
     plan = plan_import(course, staged.download, answers)
     context = {
         "plan": plan,

@@ -37,14 +37,13 @@ def settings_of(*arguments):
     return tournament_settings(parse("teams", *arguments))
 
 
-def test_the_encoding_is_an_option_and_a_key_and_applies_to_the_file_itself(tmp_path):
+def test_the_encoding_is_an_option_and_a_key_but_does_not_apply_to_the_file_itself(tmp_path):
     path = tmp_path / "run.toml"
     path.write_text("encoding = 'windows-1250'")
     assert parse("teams", "--config", path).encoding == "cp1250"
     path.write_text("name = 'Été'", "cp1252")
-    with pytest.raises(RunError, match="--encoding"):
-        parse("teams", "--config", path)
-    assert parse("teams", "--config", path, "--encoding", "cp1252").settings["name"] == "Été"
+    with pytest.raises(RunError, match="UTF-8"):
+        parse("teams", "--config", path, "--encoding", "cp850")
     with pytest.raises(RunError, match="cp1252"):
         parse("teams", "--encoding", "klingon")
 

@@ -54,6 +54,41 @@ def test_a_roster_is_imported_with_the_names_that_the_user_picks(staff, course, 
     assert roster_entry("a").last_name == name
 
 
+def test_a_wrong_choice_for_a_roster_is_corrected_in_the_preview(staff):
+    question = upload(staff, PAGE, "Last name;Email\nŻółć;a@uni.example\n".encode("cp1250"))
+    question.press("Western European$").press("Change encoding").press("Żółć").press(r"Import \d")
+    assert roster_entry("a").last_name == "Żółć"
+
+
+def test_a_wrong_choice_for_marks_keeps_the_other_fields(staff):
+    import_roster(staff, "Name,Email\nAda Quill,a@uni.example\n")
+    data = "Name;Report;Comment\r\nAda Quill;17;część\r\n".encode("cp1250")
+    question = upload(staff, MARKS, data, name="Report", maximum=20, preview="on")
+    question.press("Western European$").press("Change encoding").press("część").press(r"\b1\b")
+    assert (Grading.objects.get().name, Override.objects.get().comment) == ("Report", "część")
+
+
+@pytest.mark.parametrize("url", [SUBMISSIONS, f"/courses/first{SUBMISSIONS}"])
+def test_a_wrong_choice_for_submissions_replaces_the_staged_download(staff, course, url):
+    question = upload(staff, url, zipped_in("cp949", TEAMS), "teams.zip")
+    review = question.press(r"Western European \(DOS").press("Change encoding").press("김민준")
+    (staged,) = staging.unconfirmed(course)
+    assert {team.name for team in staged.download.teams} == {"김민준", "이서연"}
+    review.press("^Discard")
+    assert not stored_files(course)
+
+
+@pytest.mark.parametrize("answer", ["", "cp1252"])
+@pytest.mark.parametrize(
+    ("encoding", "rest"), [("utf-8-sig", b"S\xf8ren,b@x.edu"), ("utf-16", b"S")]
+)
+def test_damaged_unicode_is_refused_with_its_line(staff, encoding, rest, answer):
+    data = "Name,Email\nJörg,a@uni.example\n".encode(encoding) + rest
+    page = upload(staff, PAGE, data, encoding=answer)
+    assert not choices(page)
+    assert "line 3" in page.text
+
+
 def test_a_unicode_file_raises_no_question(staff):
     assert not choices(upload(staff, PAGE, "Name,Email\nZoë,a@uni.example".encode("utf-16")))
 
@@ -125,9 +160,3 @@ def test_layouts_in_a_zip_get_their_names(staff):
     assert not CourseLayout.objects.exists()
     question.press("Höhle")
     assert {one.name for one in CourseLayout.objects.all()} == {"a", "Höhle"}
-
-
-def test_a_course_file_keeps_its_text(staff):
-    text = "name = 'Coupe été'\nlength = 600\n"
-    question = upload(staff, "/instructor/game/import/", text.encode("cp1252"), "course.toml")
-    assert question.press("été").response.context["text"] == text

@@ -143,6 +143,7 @@ def test_a_confidence_is_not_dropped_silently(staff, course):
 @pytest.mark.parametrize(
     ("text", "mentioned"),
     [
+        (b"length = '\xff'", "UTF-8"),
         (b"PK\3\4\0\0\xff", "UTF-8"),
         ("#" * 200_000, "100 kB"),
         ("", "neither"),
