@@ -54,7 +54,7 @@ def normalise_source(name: str, data: bytes) -> tuple[bytes, str]:
     line where possible, if the file cannot be decoded.
     """
     _check_kind(name, data)
-    encoding = json.detect_encoding(data)  # UTF-16 and UTF-32, which Python itself cannot run
+    encoding: str = json.detect_encoding(data)  # Python itself cannot run UTF-16 and UTF-32.
     declared = _declared_encoding(name, data) if encoding.startswith("utf-8") else ""
     if encoding == "utf-8":
         encoding = declared
