@@ -32,7 +32,7 @@ from .views import get_grading, render_grades_tab
 def new(request: SignedInRequest) -> HttpResponse:
     """Create a grading for any tournament, with the rules of the grading in `?copy=PK`."""
     if not request.GET.get("copy"):
-        raise Http404
+        return redirect("tournaments:create")
     return _add(request, Grading(course=course_of(request)))
 
 

@@ -203,7 +203,7 @@ def test_earlier_marks_are_copied_to_the_tournament_of_the_tab(staff, course):
 
 
 def test_the_page_for_a_copy_needs_an_original(staff):
-    assert staff.get(NEW).status_code == 404
+    assert staff.get(NEW).status_code == 302
 
 
 def test_a_manual_column_cannot_be_given_rules(staff, course):
