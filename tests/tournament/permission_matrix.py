@@ -70,8 +70,9 @@ class ApiEndpoint(Endpoint):
         send = getattr(client, self.method)
         if self.method == "get":
             return send(self.url(names), changes or None)
-        body = (self.body(names) if self.body else {}) | changes
-        if "file" in body:
+        valid = self.body(names) if self.body else {}
+        body = valid | changes
+        if "file" in valid:
             return send(self.url(names), body)
         return send(self.url(names), body or "", content_type="application/json")
 

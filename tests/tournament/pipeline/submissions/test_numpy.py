@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from pacman_engine import numpy_image
-from pacman_engine.numpy_image import Phase, Standing
+from pacman_engine.numpy_image import Phase
 from pacman_engine.runtime import current_image
-from pymw_bridge.interpreter.build_status import SharedBuild
+from pymw_bridge.interpreter.build_status import BuildStatus, SharedBuild
 from pymw_bridge.interpreter.images import ImageStore
 from tests.tournament.factories import make_tournament
 from tests.tournament.pipeline.submissions.upload_factories import SOURCE, upload_agent, zipped
@@ -43,7 +43,7 @@ def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any
         image = current_image() if phase == Phase.READY else None
         monkeypatch.setattr(numpy_image, "find", lambda: image)
         work = SharedBuild(tmp_path, "numpy", f"{phase} {text}")
-        work._write(Standing(phase, text))
+        work._write(BuildStatus(phase, text))
         monkeypatch.setattr(work, "_is_locked", lambda: phase == Phase.BUILDING)
         monkeypatch.setattr(numpy_image, "_shared_build", lambda: work)
 
