@@ -7,6 +7,7 @@ from itertools import count
 
 from django.db import transaction
 
+from pacman_engine import ENGINE_VERSION
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import FIRST
 from tournament.volunteers.account_keys import new_nonce
@@ -20,7 +21,7 @@ from tournament.volunteers.models import (
     Volunteer,
     Workunit,
 )
-from tournament.volunteers.project import native_app
+from tournament.volunteers.project import APPS, native_app
 from tournament.volunteers.states import (
     AssimilateState,
     ClientState,
@@ -89,7 +90,7 @@ def make_workunit(job=None, *, ago=HOUR, **fields):
     values = {
         "name": f"pacman_{number:016x}",
         "key": job.task_key if job is not None else f"task-{number}",
-        "app_name": "pacman",
+        "app_name": APPS[ENGINE_VERSION],
         "created": created,
         "transition_time": created,
         **fields,

@@ -65,7 +65,8 @@ def test_only_the_posted_form_is_filled_and_only_with_what_was_typed(note):
     typed = {"note": [note], "text": [TEXT + "\x00"], "day": ["2"], "team": ["b"]}
     posted = typed | {"row": ["2"], "seen": ["yesterday"], "proof": ["secret"]}
     page = FormPage(PAGE, "/")
-    page.find("/save/", posted).fill(posted, keeps_version=False, conflict=None)
+    form = page.find("/save/", posted)
+    form.fill(posted, has_all_fields=True, keeps_version=False, conflict=None)
     filled = str(page)
     first, second = (dict(one.form_values()) for one in lxml.html.fromstring(filled).forms)
     assert first == {"row": "1", "note": "first"}
