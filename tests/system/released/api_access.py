@@ -27,10 +27,8 @@ from tests.system.released.private_reasons import as_text, for_outsiders, lost_r
 def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
     """Repeat the recorded requests, and yield a message for each response that differs."""
     for request in filter(applies_today, expected.get(key, [])):
-        if isinstance(request["body"], dict):  # An upgrade may queue a recalculation of grades.
-            request["body"].pop("calculating", None)
         response = _send(request, expected["tokens"])
-        if (response.status_code, request["status"]) == (409, 200):
+        if request["status"] == 200 and _waits_for_grades(response):
             _recalculate_grades()
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
@@ -56,6 +54,11 @@ def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:
         return client.get(request["address"])
     file = SimpleUploadedFile("myTeam.py", request["upload"].encode())
     return client.post(request["address"], {"file": file})
+
+
+def _waits_for_grades(response: Any) -> bool:
+    body = json.loads(response.getvalue())
+    return response.status_code == 409 or (isinstance(body, dict) and bool(body.get("calculating")))
 
 
 def _recalculate_grades() -> None:
