@@ -273,6 +273,20 @@ def test_one_click_chooses_the_encoding_of_a_roster(open_page: OpenPage):
     expect(page.get_by_role("rowheader")).to_have_text("Núñez")
 
 
+def test_a_wrong_encoding_is_changed_without_a_second_upload(open_page: OpenPage):
+    page = open_page("ada")
+    visit(page, "/instructor/people/import/")
+    text = "Last name;First name;Email\r\nWałęsa;Łucja;lucja@uni.example\r\n"
+    file = {"name": "class.csv", "mimeType": "", "buffer": text.encode("cp1250")}
+    page.locator("main input[type=file]").set_input_files(file)
+    page.get_by_role("button", name="Continue").click()
+    page.get_by_role("button", name="Wa³êsa").first.click()
+    expect(page.get_by_role("rowheader")).to_have_text("Wa³êsa")
+    page.get_by_role("button", name="Change encoding").click()
+    page.get_by_role("button", name="Wałęsa").first.click()
+    expect(page.get_by_role("rowheader")).to_have_text("Wałęsa")
+
+
 def test_a_dropped_roster_is_previewed_and_follows_the_column_choices(open_page: OpenPage):
     page = open_page("ada", width=360)
     visit(page, "/instructor/people/import/")

@@ -37,9 +37,9 @@ def staff(clock, course, client_of, ada):
 
 @pytest.fixture
 def in_run(tmp_path):
-    def read(text):
+    def read(text, *options):
         (tmp_path / "course.toml").write_text(text, "utf-8")
-        return parse(tmp_path / "teams", "--config", tmp_path / "course.toml")
+        return parse(tmp_path / "teams", "--config", tmp_path / "course.toml", *options)
 
     return read
 
@@ -117,6 +117,23 @@ def test_both_play_the_same_layouts(staff, course, in_run, text, layouts):
     import_file(staff, text)
     assert on_site(course)[-1] == layouts
     assert set(tournament_settings(in_run(text))["layouts"]) == layouts
+
+
+@pytest.mark.parametrize(
+    ("text", "options", "layouts"),
+    [
+        (NORTH, "--layouts North", {"north"}),
+        (NORTH, "--layouts north,glowworm", {"north", "glowworm"}),
+        (NORTH, "--layouts RANDOM7", {"RANDOM7"}),
+        (NORTH, "--mazes 7", {"north", "RANDOM7", *layout_names()}),
+        (f'layouts = ["meadow"]\n{NORTH}', "--layouts north", {"meadow", "north"}),
+        ('layouts = ["meadow"]', "--layouts glowworm", {"meadow", "glowworm"}),
+        ("layouts = []", "--mazes 7", {"RANDOM7"}),
+    ],
+    ids=range(7),
+)
+def test_runs_options_combine_with_the_layouts_of_the_file(course, in_run, text, options, layouts):
+    assert set(tournament_settings(in_run(text, *options.split()))["layouts"]) == layouts
 
 
 def test_both_name_an_own_layout_that_is_not_played(staff, in_run):
