@@ -27,12 +27,19 @@ from tests.system.released.private_reasons import as_text, for_outsiders, lost_r
 def api_responses(expected: dict[str, Any], key: str = "api") -> Iterator[str]:
     """Repeat the recorded requests, and yield a message for each response that differs."""
     for request in filter(applies_today, expected.get(key, [])):
+        if isinstance(request["body"], dict) and "calculating" in request["body"]:
+            request["body"]["calculating"] = []  # A release may have left some queued.
         response = _send(request, expected["tokens"])
-        if request["status"] == 200 and _waits_for_grades(response):
+        if (response.status_code, request["status"]) == (409, 200):
             _recalculate_grades()
             response = _send(request, expected["tokens"])
         found = {"status": response.status_code, "body": json.loads(response.getvalue())}
         where = f"{request['address']} with the token {request['token'] or 'missing'}"
+        if isinstance(found["body"], dict) and found["body"].get("calculating"):
+            # The stored grades are served during an upgrade's recalculation, which changes none.
+            yield from difference(where, found["body"] | {"calculating": []}, request["body"])
+            _recalculate_grades()
+            found["body"] = _send(request, expected["tokens"]).json()
         old = as_text({name: request[name] for name in found})
         if not request["token"] and for_outsiders(old) != old:
             for_staff = _send(request | {"token": "ada"}, expected["tokens"]).json()
@@ -56,17 +63,15 @@ def _send(request: dict[str, Any], tokens: dict[str, str]) -> Any:
     return client.post(request["address"], {"file": file})
 
 
-def _waits_for_grades(response: Any) -> bool:
-    body = json.loads(response.getvalue())
-    return response.status_code == 409 or (isinstance(body, dict) and bool(body.get("calculating")))
-
-
 def _recalculate_grades() -> None:
     """Do the work that a worker does after an upgrade has changed the calculation of grades."""
     from tournament.classroom.grades import calculated
+    from tournament.core.background import work_queue
 
     for grading in apps.get_model("grades", "Grading").objects.all():
         calculated.refresh(grading)
+    for row in apps.get_model("grades", "Recalculation").objects.all():
+        work_queue.run(calculated.KIND, row.pk)
 
 
 def saved_login(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
