@@ -163,7 +163,7 @@ def test_a_large_video_next_to_an_agent_is_not_uploaded(open_page: OpenPage, tmp
 
 def test_several_files_are_zipped_in_the_browser(open_page: OpenPage, mine: Path, tmp_path: Path):
     plans = tmp_path / "plans.py"
-    plans.write_bytes(b"\xff\xfe")
+    plans.write_bytes("NAME = 'Inés'".encode("cp1252"))
     page = open_page("kim")
     for bring in (drop, choose):
         bring(page, mine, plans)
