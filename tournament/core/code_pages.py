@@ -69,7 +69,8 @@ class Reading(NamedTuple):
 def code_page(name: str) -> str:
     """Return the key in `CODE_PAGES` for any name of it, or "" for Unicode. Raises ValueError."""
     with suppress(LookupError, ValueError):
-        codec = codecs.lookup(name).name
+        # `lookup` would drop characters that are not ASCII, with a deprecation warning.
+        codec = codecs.lookup(name).name if name.isascii() else None
         if codec in _OTHER_NAMES:
             return _OTHER_NAMES[codec]
         for key in CODE_PAGES:

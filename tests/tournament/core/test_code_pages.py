@@ -65,6 +65,6 @@ def test_a_late_name_is_shown_if_only_it_tells_two_encodings_apart():
 def test_an_encoding_can_be_given_by_any_of_its_names():
     assert [*map(code_page, ["Windows-1252", "GBK", "949"])] == ["cp1252", "cp936", "cp949"]
     assert (code_page("latin-1"), code_page("UTF8")) == ("cp1252", "")
-    for name in ("punycode", "klingon", "a\0"):
+    for name in ("punycode", "klingon", "a\0", "cp1252é", "西欧", "\ud800"):
         with pytest.raises(ValueError, match="cp1252"):
             code_page(name)
