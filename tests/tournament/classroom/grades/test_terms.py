@@ -35,6 +35,11 @@ def test_terms_are_read_from_the_parts_and_the_fields_of_a_column():
     assert Terms.read({}) == Terms(Scheme(), LateRate())
 
 
+def test_only_the_parts_that_a_migration_marked_are_read_as_converted():
+    scheme = Terms.read({"parts": [WINS, LADDER | {"is_converted": True}]}).scheme
+    assert [part.is_converted for part in scheme.parts] == [False, True]
+
+
 def test_a_cap_counts_only_with_a_late_penalty():
     cap = {"late_penalty_cap": "30"}
     assert Terms.read(cap | {"late_penalty": "0.1"}).late == (Decimal("0.1"), 30)

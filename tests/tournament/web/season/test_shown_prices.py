@@ -14,6 +14,7 @@ from tests.tournament.web.tournaments.form_posts import form_with
 from tournament.classroom.grades import calculated, grading_services
 from tournament.classroom.grades.models import Grading
 from tournament.classroom.grades.results.late_penalties import penalties_of
+from tournament.classroom.grades.shown_prices import raised_prices
 
 
 @pytest.fixture
@@ -95,6 +96,19 @@ def test_a_run_without_late_code_gets_the_penalty_of_a_new_column(clock, client_
     run = League(clock, client_of(ada), late_hours=48).play(DAYS[0])
     assert post(api_client(ada), f"/tournaments/{run.slug}/gradings", late_penalty=20).json()["id"]
     assert Grading.objects.last().terms_of(run.pk).late.daily == 20
+
+
+def test_late_code_in_another_run_causes_no_question(league_with, ada):
+    path = f"/tournaments/{league_with().play(DAYS[2]).slug}/gradings"
+    assert post(api_client(ada), path, late_penalty=20).status_code == 201
+
+
+def test_a_run_that_keeps_its_penalty_has_no_raised_price(league_with):
+    league = league_with()
+    grading_services.save(grading=league.grading, late_penalty=Decimal(25))
+    grading = Grading.objects.get()
+    assert (grading.terms.late.daily, grading.terms_of(league.run.pk).late.daily) == (25, 10)
+    assert raised_prices(grading, grading) == {}
 
 
 @pytest.mark.parametrize(
