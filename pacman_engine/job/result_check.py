@@ -27,6 +27,7 @@ from pacman_engine.match.replay import (
     resimulate,
 )
 from pacman_engine.match.schema import schema_errors
+from pacman_engine.state import State
 from pacman_engine.teams.limits import TimeLimits
 
 Doc = Mapping[str, Any]
@@ -35,15 +36,19 @@ _REPLAY_FROM_SPEC = ("rules", "rules_version", "engine_version", "length")
 _REPLAY_FROM_MATCH = ("layout_name", "layout", "seed", "starter")
 
 
-def check_result(spec: Doc, result: Any) -> list[str]:
-    """Return a message for each problem with a job result. A malformed result never raises."""
+def check_result(spec: Doc, result: Any, states: list[list[State]] | None = None) -> list[str]:
+    """Return a message for each problem with a job result. A malformed result never raises.
+
+    Pass `states` to collect the states of each match, which saves simulating it again.
+    """
     found = list(schema_errors(result, RESULT_SCHEMAS[result_format(spec)], "The result"))
     if found:
         return found
     for match_spec, match in zip(spec["matches"], result["matches"], strict=True):
-        found += [
-            f"Match {match_spec['number']}: {p}" for p in _match_errors(spec, match_spec, match)
-        ]
+        if states is not None:
+            states.append([])
+        errors = _match_errors(spec, match_spec, match, states[-1] if states else None)
+        found += [f"Match {match_spec['number']}: {error}" for error in errors]
     return found + list(_job_errors(spec, result))
 
 
@@ -84,7 +89,9 @@ def _job_errors(spec: Doc, result: Doc) -> Iterator[str]:
         yield "The match chosen to represent the job is inconsistent with the match results."
 
 
-def _match_errors(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
+def _match_errors(
+    spec: Doc, match_spec: Doc, match: Doc, states: list[State] | None = None
+) -> Iterator[str]:
     for field in ("number", "red"):
         if match[field] != match_spec[field]:
             yield f"the field {field} does not match the job."
@@ -95,7 +102,7 @@ def _match_errors(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
         return
     yield from _spec_mismatches(spec, match_spec, replay)
     try:
-        outcome = resimulate(replay)
+        outcome = resimulate(replay, states)
     except ReplayError as error:
         yield str(error)
         return

@@ -299,19 +299,20 @@ def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
         yield state
 
 
-def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
+def resimulate(replay: Mapping[str, Any], states: list[State] | None = None) -> MatchOutcome:
     """Simulate the replay's moves and return the outcome, ignoring the recorded score.
 
-    Raises `ReplayError` if a move is illegal, the recorded ending is impossible, or the replay uses
-    another rules version.
+    Every state is appended to `states`, if it is given. Raises `ReplayError` if a move is illegal,
+    the recorded ending is impossible, or the replay uses another rules version.
     """
     if message := unsupported_rules_error(replay):
         raise ReplayError(message)
     state = initial_state(replay)
     if replay["starter"] != state.rules.first_agent(replay["starter"]):
         raise ReplayError("The replay's rules let red move first, but blue did.")
-    for state in play_through(replay):  # noqa: B007 - only the last state is needed
-        pass
+    for state in play_through(replay):
+        if states is not None:
+            states.append(state)
     faults = faults_of(replay)
     end = End(replay["end"])
     moves = len(replay["moves"])

@@ -3,7 +3,8 @@
 Everything is derived from the replay, so old matches have an analysis too, and it reveals nothing
 that watching the match does not. Start with `summary`. `events`, `stalls` and `chases` find the
 facts, `patterns` weighs them, and `tips` chooses the advice. `table` formats the statistics, and
-`series` adds up several matches.
+`series` adds up several matches. `measurement` counts the `figures`, `maps` and `story` that a site
+keeps of each match.
 """
 
 from __future__ import annotations

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pacman_engine.layout import STEPS, Cell
-from pacman_engine.state import AGENTS, State
+from pacman_engine.state import State
 
 
 class Death(NamedTuple):
@@ -45,12 +45,12 @@ def find_deaths(move: int, before: State, after: State, action: str) -> Iterator
     mover = after.agent_moved
     if after is before or mover is None:
         return
-    (x, y), (dx, dy) = before.agents[mover].cell, STEPS[action]
-    cell = x + dx, y + dy
-    enemies = range(1 - mover % 2, AGENTS, 2)
-    met = [enemy for enemy in enemies if before.agents[enemy].cell == cell]
-    if not met:
+    agents, (dx, dy) = before.agents, STEPS[action]
+    cell = agents[mover].x + dx, agents[mover].y + dy
+    enemies = first, second = 1 - mover % 2, 3 - mover % 2
+    if agents[first][:2] != cell != agents[second][:2]:  # Almost every move ends here.
         return
+    met = [enemy for enemy in enemies if agents[enemy].cell == cell]
     for agent in sorted([mover, *enemies]):
         if not _died(agent, before, after, action, cell):
             continue

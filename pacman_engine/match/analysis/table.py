@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pacman_engine.match.analysis.figures import FIGURES
 from pacman_engine.match.analysis.history import History, total
 from pacman_engine.match.analysis.stalls import Stall
 
@@ -43,14 +44,15 @@ class Row(NamedTuple):
         return f"Agent {self.agent}"
 
 
-_CARRIED = (
-    Column("delivered", "Food delivered", "Food that the agent brought home"),
-    Column("lost", "Food lost", "Food that the agent dropped when it was eaten"),
-)
+def _column(key: str, figure: str) -> Column:
+    return Column(key, FIGURES[figure].label, FIGURES[figure].explanation)
+
+
+_CARRIED = (_column("delivered", "food_delivered"), _column("lost", "food_lost"))
 _EATEN = (Column("delivered", "Food eaten", "Food that the agent ate, which scores at once"),)
 _COMMON = (
-    Column("kills", "Kills", "Opponents that the agent ate"),
-    Column("deaths", "Deaths", "How often the agent was eaten"),
+    _column("kills", "kills"),
+    _column("deaths", "deaths"),
     Column("stuck", "Stuck", "Time spent on the same few cells without progress, except on guard"),
 )
 

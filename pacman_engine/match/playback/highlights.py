@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pacman_engine.match.analysis.events import Death, find_deaths, food_scored
+from pacman_engine.match.analysis.story import story_of
 from pacman_engine.match.playback.result_text import TeamText, describe_forfeit
 from pacman_engine.match.replay import ACTIONS, End, faults_of
 from pacman_engine.match.text import format_count
@@ -112,9 +113,9 @@ def deciding_move(
     if faults:
         return faults[0].move, describe_forfeit(faults[0])
     winner = leading_side(replay["score"])
-    move = 1 + max(n for n, state in enumerate(states) if leading_side(state.score) != winner)
-    if move == len(states):  # a match from another rules version can end differently here
+    if leading_side(states[-1].score) != winner:  # possible under another rules version
         return None
+    move = story_of(states).decided
     before, after = states[move - 1], states[move]
     dots = food_scored(before, after)
     if not after.rules.carries_food or dots != abs(after.score - before.score):
