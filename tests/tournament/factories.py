@@ -86,12 +86,12 @@ def enter_teams(tournament, teams):
 
     Return the jobs.
     """
-    Job.objects.bulk_create(_jobs(tournament, _entries(tournament, teams)), batch_size=500)
+    Job.objects.bulk_create(_jobs(tournament, make_entries(tournament, teams)), batch_size=500)
     return list(tournament.jobs.select_related("first__team", "second__team"))
 
 
 @transaction.atomic
-def _entries(tournament, teams):
+def make_entries(tournament, teams):
     latest = {agent.team_id: agent for agent in Agent.objects.order_by("version")}
     Entry.objects.bulk_create(
         Entry(tournament=tournament, team=team, agent=latest[team.pk], number=n)
@@ -179,7 +179,7 @@ def make_played_tournament(
 ):
     """Create a tournament with new teams, in which every job is done."""
     tournament = make_tournament(name, state=state, rounds=rounds)
-    jobs = _jobs(tournament, _entries(tournament, make_teams(teams)))
+    jobs = _jobs(tournament, make_entries(tournament, make_teams(teams)))
     rng = random.Random(seed)
     for job in jobs:
         _set_result(job, rng.choice([JobWinner.FIRST, JobWinner.SECOND, JobWinner.DRAW]))

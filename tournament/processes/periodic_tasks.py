@@ -22,6 +22,7 @@ from tournament.pipeline import timed_releases
 from tournament.pipeline.dispatch import auto_pause
 from tournament.pipeline.planning import accommodations, extensions, start
 from tournament.results.notices import deadline_reminders
+from tournament.results.statistics import recount
 from tournament.volunteers.services import students
 
 INTERVAL = 5.0
@@ -45,6 +46,7 @@ _ACTIONS: dict[str, tuple[Callable[[], Iterable[Any]], Callable[[Any], object]]]
     "revoking tokens": (tokens.obsolete_tokens, tokens.revoke_token),
     "releasing results": (timed_releases.due, timed_releases.release_if_due),
     "reviewing delayed starts": (start.held_back, start.review_wait),
+    "updating statistics": (recount.due, recount.enqueue),
 }
 
 

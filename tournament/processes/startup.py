@@ -42,6 +42,8 @@ from tournament.results.ratings import queue, recompute
 from tournament.results.ratings.models import Refresh
 from tournament.results.replays import gif_rendering as gifs
 from tournament.results.replays.models import Gif
+from tournament.results.statistics import recount
+from tournament.results.statistics.models import Recount
 from tournament.results.totals import store_missing_totals
 
 
@@ -101,6 +103,7 @@ def register_work() -> None:
         label="comparisons with reference solutions",
         is_long_running=True,
     )
+    work_queue.register(recount.KIND, Recount, recount.run, is_long_running=True)
     work_queue.register(gifs.KIND, Gif, gifs.run_gif, label="GIFs", due=gifs.due)
     work_queue.register(
         timeout_searches.KIND,

@@ -1,7 +1,7 @@
 """Maintenance of the precomputed totals (wins, points, ranks) of finished tournaments.
 
 When a tournament changes, its own totals are recomputed from its results. The overall totals of its
-teams and of its course are then adjusted by the difference.
+teams are then adjusted by the difference.
 """
 
 from __future__ import annotations
@@ -25,7 +25,6 @@ from tournament.results.standings.models import (
     TournamentTotals,
 )
 from tournament.results.standings.points import Tally, tally_of
-from tournament.results.standings.statistics import Statistics, count_matches
 
 BATCH_SIZE = 100
 Numbers = dict[str, Any]
@@ -44,22 +43,14 @@ def update_totals(tournament: Tournament, *, is_deleted: bool = False) -> None:
     stored = TournamentTotals.objects.filter(tournament=tournament)
     if not finished and not stored.exists():
         return
-    site = SiteTotals.locked()
+    SiteTotals.locked()
     before = _delete_entry_totals(tournament)
     after = _compute_entry_totals(finished) if finished else []
     EntryTotals.objects.bulk_create(after, batch_size=BATCH_SIZE)
     _update_team_totals(before, after, counts=tournament.counts)
-    course = str(tournament.course_id)
-    total = Statistics.of(site.statistics.get(course, {}))
-    for row in stored:
-        total -= Statistics.of(row.statistics)
     stored.delete()
     if finished:
-        matches = count_matches(finished)
-        TournamentTotals.objects.create(tournament=tournament, statistics=matches.document())
-        total += matches
-    site.statistics[course] = total.document()
-    site.save()
+        TournamentTotals.objects.create(tournament=tournament)
     queue.enqueue_for_tournament(tournament)
 
 

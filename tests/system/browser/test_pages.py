@@ -42,6 +42,8 @@ PAGES = {
     "two-teams": ("", "/leaderboard/compare/?team=night-owls&team=late-risers"),
     "practice": ("bob", "/my-team/practice/"),
     "statistics": ("", "/leaderboard/statistics/"),
+    "my-statistics": ("bob", "/my-team/statistics/"),
+    "tournament-statistics": ("ada", f"{CUP}statistics/"),
     "tournaments": ("", "/tournaments/"),
     "standings": ("bob", CUP),
     "cross-table": ("", f"{CUP}cross-table/"),

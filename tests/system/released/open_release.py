@@ -314,10 +314,10 @@ def course() -> Iterator[str]:
 
     The data must become a single course in which users keep their roles.
     """
+    from tests.tournament.queries import matches_in_statistics
     from tournament.domain.accounts.models import User
     from tournament.domain.courses.models import Course
     from tournament.domain.tournaments.models import Match
-    from tournament.results.standings.statistics import statistics
     from tournament.volunteers.models import Volunteer
 
     only = Course.objects.get()
@@ -326,7 +326,7 @@ def course() -> Iterator[str]:
     admitted = list(Volunteer.objects.filter(admitted=True))
     yield from difference("volunteers", list(Volunteer.objects.filter(courses=only)), admitted)
     matches = Match.objects.exclude(job__tournament__state="cancelled").count()
-    yield from difference("statistics", statistics(course=only).total.matches, matches)
+    yield from difference("statistics", matches_in_statistics(only), matches)
 
 
 def versions() -> Iterator[str]:

@@ -64,6 +64,7 @@ ENDPOINTS = [
     Endpoint("/my-team/summary/", allow(S, M, I)),
     Endpoint("/my-team/submissions/", allow(S, M, I)),
     Endpoint("/my-team/results/", allow(S, M, I)),
+    Endpoint("/my-team/statistics/", allow(S, M, I)),
     Endpoint("/my-team/members/", allow(S, M, I)),
     Endpoint("/my-team/join/", allow(S, M, I), "post"),
     Endpoint("/teams/{slug}/join/{secret}/", allow(A, S, M, I)),

@@ -20,6 +20,7 @@ from tests.tournament.factories import (
     make_tournament,
     store_totals,
 )
+from tests.tournament.queries import matches_in_statistics
 from tests.tournament.results.standings.reference import tallies
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Entry, Job, Tournament
@@ -35,7 +36,6 @@ from tournament.results.standings.models import (
 )
 from tournament.results.standings.points import JobResult, Tally
 from tournament.results.standings.selectors import head_to_head, standings
-from tournament.results.standings.statistics import Statistics, count_matches, statistics
 from tournament.results.totals import store_missing_totals
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -80,8 +80,6 @@ def stored():
 def assert_totals_match_jobs():
     assert stored() == expected()
     over = Tournament.objects.filter(state=TournamentState.FINISHED)
-    found = count_matches(*over)
-    assert Statistics.of(SiteTotals.row().statistics.get(str(FIRST), {})) == found
     assert set(TournamentTotals.objects.values_list("pk", flat=True)) == {t.pk for t in over}
     assert EntryTotals.objects.count() == Entry.objects.filter(tournament__in=over).count()
 
@@ -179,25 +177,25 @@ def test_a_running_tournament_adds_to_head_to_head_results():
     finish_job(enter_teams(tournament, teams)[0])
     (line,) = head_to_head(teams[0])
     assert line.tally.jobs == 2
-    assert statistics(course=FIRST).total.matches == 6
+    assert matches_in_statistics(FIRST) == 6
 
 
 def test_updating_totals_twice_changes_nothing():
     tournament = make_played_tournament(3)
-    before = stored(), SiteTotals.row().statistics
+    before = stored()
     store_totals(tournament)
-    assert (stored(), SiteTotals.row().statistics) == before
+    assert stored() == before
 
 
 def test_migrate_stores_missing_totals_of_finished_tournaments():
     finished = [make_played_tournament(3, name="one"), make_played_tournament(4, name="two")]
     tables = [standings(tournament) for tournament in finished]
-    before = stored(), SiteTotals.row().statistics
+    before = stored()
     with transaction.atomic():
         for model in (SiteTotals, EntryTotals, TeamTotals, TournamentTotals):
             model.objects.all().delete()
     assert [standings(tournament) for tournament in finished] == tables
     call_command("migrate", verbosity=0)
-    assert (stored(), SiteTotals.row().statistics) == before
+    assert stored() == before
     assert [standings(tournament) for tournament in finished] == tables
     assert store_missing_totals() == 0

@@ -89,9 +89,7 @@ def _hide(course: Course, actor: User, counts: str) -> None:
     tables.delete_rows(tables.PEOPLE, row.pk)
     for user in instructors:
         sync_user_role(user)
-    site = SiteTotals.locked()
-    site.statistics.pop(str(row.pk), None)
-    site.save()
+    SiteTotals.locked()
     tables.delete_rows(tables.TOTALS | tables.DERIVED, row.pk)
     transaction.on_commit(partial(staging.discard_all, row.pk))
 

@@ -22,6 +22,7 @@ from tournament.domain.tournaments.actions import Action
 from tournament.domain.tournaments.audit import record
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.results.replays.models import Gif
+from tournament.results.statistics.match_figures import count_all
 
 from .selectors import expired_practices, expired_runs, expired_trials, prunable_jobs
 
@@ -90,6 +91,7 @@ def apply(now: datetime) -> Expired:
     cutoff = now - timedelta(days=days)
     for run in expired_runs(cutoff, Tournament.objects.all()):
         before = done.matches
+        count_all(Match.objects.filter(job__tournament=run))  # Figures outlive the replays.
         while matches := atomically(partial(_prune_jobs, run, cutoff, days)):
             done.matches += matches
         done.runs += done.matches > before

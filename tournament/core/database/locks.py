@@ -43,6 +43,8 @@ ORDER = (
     "tournaments.Fault",
     "tournaments.TimeoutSearch",
     "similarity.SimilarityCheck",
+    "statistics.Recount",
+    "statistics.MatchFigures",
     "replays.Gif",
     "tournaments.Match",
     "contests.Contest",
@@ -112,6 +114,7 @@ GUARDED = {
     "tournaments.PlannedExtension": "courses.Course",
     "tournaments.ReplacedSubmission": "tournaments.Tournament",
     "tournaments.Entry": "tournaments.Tournament",
+    "statistics.StoredSummary": "tournaments.Tournament",
     "tournaments.Participant": "tournaments.Tournament",
     "practice.PracticeMatch": "practice.Practice",
     "standings.EntryTotals": "standings.SiteTotals",
@@ -138,6 +141,7 @@ EXCEPTIONS = {
     # go on to lock a user or the totals.
     "tournaments.Fault": frozenset({"accounts.User", "standings.SiteTotals"}),
     "replays.Gif": frozenset({"accounts.User", "standings.SiteTotals"}),
+    "statistics.MatchFigures": frozenset({"accounts.User", "standings.SiteTotals"}),
     "tournaments.Match": frozenset({"accounts.User", "standings.SiteTotals"}),
     # `update_totals` inserts rows that refer to teams while it holds the site totals, and often the
     # actor of an audit event. A transaction that changes a team never goes on to lock the totals.

@@ -19,6 +19,7 @@ from typing import Any, Protocol
 
 from django.db import InterfaceError, OperationalError, close_old_connections
 
+from pacman_engine.match.analysis.measurement import Measured
 from tournament.core.failures import blame, outages
 from tournament.core.failures.causes import Cause, Kind, cause_of
 from tournament.core.failures.duty import Duty
@@ -37,6 +38,7 @@ from tournament.pipeline.dispatch.result_storage import (
     record_failure,
 )
 from tournament.pipeline.dispatch.starter import Starter
+from tournament.pipeline.dispatch.validation import Validation
 from tournament.pipeline.planning.start import has_pending_start
 
 log = logging.getLogger(__name__)
@@ -61,7 +63,7 @@ AGENT_MISSING = (
 class Checker(Protocol):
     """The part of the `Validator` interface that the dispatcher uses."""
 
-    def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]: ...
+    def submit(self, spec: dict[str, Any], result: Any) -> Future[Validation]: ...
 
 
 class LoopTask(Protocol):
@@ -86,7 +88,7 @@ class InFlightJob:
     spec: dict[str, Any]
     task: PymwTask
     result: Any = None
-    check: Future[list[str]] | None = None
+    check: Future[Validation] | None = None
     saved_progress: float = 0.0
     rejected: list[PymwTask] = field(default_factory=list)
 
@@ -304,17 +306,17 @@ class Dispatcher:
         claims.release(job=job.claim.job_id, owner=job.claim.owner, reason=reason)
         del self._jobs[job.claim.job_id]
 
-    def _collect_validation(self, job: InFlightJob, check: Future[list[str]]) -> None:
+    def _collect_validation(self, job: InFlightJob, check: Future[Validation]) -> None:
         if not check.done():
             return
         try:
-            problems = check.result()
+            problems, figures = check.result()
         except Exception as error:
             reason = f"The result could not be validated: {type(error).__name__}."
             self._handle_failure(job, error, reason)
             return
         if not problems:
-            self._store_result(job)
+            self._store_result(job, figures)
             return
         log.warning("Rejected the result of job %s: %s", job.spec["job"], problems[0])
         reason = f"The result failed validation: {problems[0]}"
@@ -329,11 +331,15 @@ class Dispatcher:
         job.task, job.result, job.check = submit(server, job.spec, job.claim.task_key), None, None
         job.task.add_done_callback(lambda _: self.wake())
 
-    def _store_result(self, job: InFlightJob) -> None:
+    def _store_result(self, job: InFlightJob, figures: Sequence[Measured]) -> None:
         try:
             hosts = self._computed_by(job.claim.task_key)
             assimilate(
-                claim=job.claim, result=job.result, seconds=_execution_seconds(job), hosts=hosts
+                claim=job.claim,
+                result=job.result,
+                seconds=_execution_seconds(job),
+                hosts=hosts,
+                figures=figures,
             )
         except Exception as error:
             if cause_of(error):

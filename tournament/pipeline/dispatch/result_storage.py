@@ -15,6 +15,7 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
+from pacman_engine.match.analysis.measurement import Measured
 from pacman_engine.match.replay import fingerprint
 from tournament.core.files import store
 from tournament.domain.tournaments import rulings
@@ -27,6 +28,7 @@ from tournament.domain.tournaments.transitions import move
 from tournament.results.fault_groups import source_location
 from tournament.results.notices.result_notifications import notify_repeated_errors
 from tournament.results.replays.gif_rendering import request_gif
+from tournament.results.statistics.match_figures import store_figures
 
 MAX_FAILURES = 3
 MAX_REASON_LENGTH = 500
@@ -62,12 +64,20 @@ class _StoredFiles:
     second_logs: str
 
 
-def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[int] = ()) -> bool:
+def assimilate(
+    *,
+    claim: Claim,
+    result: Result,
+    seconds: float,
+    hosts: Sequence[int] = (),
+    figures: Sequence[Measured] = (),
+) -> bool:
     """Store a job's three matches and mark the job as done.
 
     Return False if this master's `claim` on the job is no longer valid. `result` must have passed
     `pacman_engine.job.check_result` against the job's own spec. `hosts` contains the IDs of the
-    volunteer hosts that agree on the result (see `Job.hosts`).
+    volunteer hosts that agree on the result (see `Job.hosts`). Without the matches' `figures`,
+    a background worker counts them later.
     """
     # Store the files first. They are named by their content, so they do no harm if the result is
     # then rejected as too late.
@@ -79,6 +89,7 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
         written = [_write_match(job, match, stored) for match in result["matches"]]
         matches = [match for match, _ in written]
         faults = [fault for _, faults in written for fault in faults]
+        store_figures(zip((match.pk for match in matches), figures, strict=False))
         move(
             job,
             JobState.DONE,

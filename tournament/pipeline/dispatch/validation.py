@@ -8,7 +8,7 @@ A result from a volunteer's computer is validated twice, in the same process poo
 
 A result computed on this server is validated only before it is stored.
 
-Validating three full-length matches takes about 20 ms of CPU time.
+Validating three full-length matches and counting their figures takes about 30 ms of CPU time.
 """
 
 from __future__ import annotations
@@ -16,12 +16,14 @@ from __future__ import annotations
 import multiprocessing
 import os
 import queue
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from pacman_engine.job import check_result
+from pacman_engine.match.analysis.measurement import Measured, measure
+from pacman_engine.state import State
 from pymw_bridge.interpreter.pool_worker import follow_parent
 from tournament.core.process_pools import kill_pool
 
@@ -29,12 +31,24 @@ VALIDATION_TIMEOUT = 120.0
 T = TypeVar("T")
 
 
-def validate_result(spec: dict[str, Any], result: Any) -> list[str]:
-    """Return an error message for each problem with a job's result, even a malformed result."""
+class Validation(NamedTuple):
+    """An error message for each problem with a result, or else the figures of its matches."""
+
+    problems: list[str]
+    figures: Sequence[Measured] = ()
+
+
+def validate_result(spec: dict[str, Any], result: Any) -> Validation:
+    """Check a job's result, even a malformed one, and count its matches from the same states."""
+    states: list[list[State]] = []
     try:
-        return check_result(spec, result)
+        problems = check_result(spec, result, states)
     except Exception as error:
-        return [f"The result cannot be read: {type(error).__name__}: {error}"]
+        problems = [f"The result cannot be read: {type(error).__name__}: {error}"]
+    if problems:
+        return Validation(problems)
+    matches = zip(result["matches"], states, strict=True)
+    return Validation([], [measure(match["replay"], own, match["logs"]) for match, own in matches])
 
 
 class Validator:
@@ -60,8 +74,8 @@ class Validator:
         """
         self._processes[-1].start()
 
-    def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]:
-        """Validate a job's result, and return a future for the error messages. See `run`."""
+    def submit(self, spec: dict[str, Any], result: Any) -> Future[Validation]:
+        """Validate a job's result in a validation process. See `run`."""
         return self.run(validate_result, spec, result)
 
     def run(self, check: Callable[..., T], *arguments: Any) -> Future[T]:

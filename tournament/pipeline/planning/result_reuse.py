@@ -17,6 +17,8 @@ from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tourn
 from tournament.domain.tournaments.states import JobState
 from tournament.pipeline.planning.pairing import PlannedPairing
 from tournament.results.replays.models import Gif
+from tournament.results.statistics.match_figures import store_figures
+from tournament.results.statistics.models import MatchFigures
 
 DIGEST_LENGTH = 20
 RESULT_FIELDS = ("state", "progress", "started_at", "finished_at", "seconds", "outcome",
@@ -80,7 +82,7 @@ def copy_outcomes(jobs: Sequence[Job], earlier: Mapping[str, int]) -> Reused:
 
 
 def copy_matches(reused: Reused) -> None:
-    """Copy the matches, faults and GIFs of the earlier jobs to the saved new jobs."""
+    """Copy the matches, faults, figures and GIFs of the earlier jobs to the saved new jobs."""
     if not reused:
         return
     # Read new rows back, because not every database returns primary keys from a bulk insert.
@@ -101,6 +103,8 @@ def copy_matches(reused: Reused) -> None:
         fault.pk, fault.match_id = None, match.pk
         fault.entry_id = match.by_side(job.first_id, job.second_id)[fault.side]
     Fault.objects.bulk_create(faults)
+    figures = MatchFigures.objects.filter(match__job__in=reused)
+    store_figures((copies[one.pk].pk, (one.counts, one.maps)) for one in figures)
     gifs = Gif.objects.filter(match__job__in=reused)
     Gif.objects.bulk_create(_copy_gif(gif, copies[gif.match_id]) for gif in gifs)
 

@@ -50,6 +50,7 @@ from tournament.processes.sandbox_images import prepare_image
 from tournament.processes.terminal import format_standings
 from tournament.results.replays.gif_rendering import run_gif
 from tournament.results.replays.models import Gif
+from tournament.results.statistics.recount import prepare_report
 from tournament.web.static_report.pages import PROJECTOR_PAGE
 from tournament.web.static_report.private_files import write_check_reports, write_private_files
 from tournament.web.static_report.report import write_report
@@ -124,6 +125,7 @@ def run_tournament(
     output.write("", *format_standings(tournament, ranks).splitlines(), "")
 
     out = options.out.resolve()
+    prepare_report(tournament)
     with folder.keeping_earlier(out / "standings.csv"):
         write_report(tournament, out, previous_ranks=ranks)
     searches = TimeoutSearch.objects.filter(entry__tournament=tournament)

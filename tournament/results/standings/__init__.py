@@ -1,4 +1,4 @@
-"""Tournament standings and match statistics, computed from the results of jobs.
+"""Tournament standings, computed from the results of jobs.
 
 Start with `points.py` for the scoring rules, then read `selectors.py`, through which pages get the
 standings. `models.py` holds the stored totals of finished tournaments.

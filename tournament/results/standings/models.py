@@ -78,41 +78,28 @@ class TeamTotals(Totals):
 
 
 class TournamentTotals(models.Model):
-    """The match statistics of a finished tournament, as a serialised `Statistics`.
-
-    A tournament has this row if and only if its totals are stored.
-    """
+    """A marker that a tournament has if and only if its totals are stored."""
 
     tournament = models.OneToOneField(
         "tournaments.Tournament", on_delete=models.PROTECT, primary_key=True, related_name="totals"
     )
-    statistics = models.JSONField(default=dict)
 
     def __str__(self) -> str:
         return f"totals of {self.tournament}"
 
 
 class SiteTotals(models.Model):
-    """A single row with the match statistics of all finished tournaments, keyed by course ID.
-
-    Any code that changes stored totals must lock this row.
-    """
+    """A single row, which any code that changes stored totals must lock."""
 
     THE_SITE = 1
 
     id = models.PositiveSmallIntegerField(primary_key=True, default=THE_SITE)
-    statistics = models.JSONField(default=dict)
 
     class Meta:
         constraints = [models.CheckConstraint(condition=Q(id=1), name="there_is_one_site")]
 
     def __str__(self) -> str:
         return "totals of the site"
-
-    @classmethod
-    def row(cls) -> SiteTotals:
-        """Return the only row, unlocked, or an unsaved one if no tournament has finished yet."""
-        return cls.objects.filter(pk=cls.THE_SITE).first() or cls()
 
     @classmethod
     def locked(cls) -> SiteTotals:

@@ -32,6 +32,7 @@ TABS = (
     Tab("overview", "Overview", "agents:my_team"),
     Tab("submissions", "Submissions", "agents:submissions"),
     Tab("results", "Results", "agents:results"),
+    Tab("statistics", "Statistics", "agents:statistics"),
     Tab("practice", "Practice", "practice:index"),
     Tab("grades", "Grades", "grades:own"),
     Tab("members", "Members", "agents:members"),

@@ -30,6 +30,7 @@ urlpatterns = [
     path("my-team/submissions/", team_tabs.submissions, name="submissions"),
     path("my-team/versions/", team_tabs.versions, name="versions"),
     path("my-team/results/", team_tabs.results, name="results"),
+    path("my-team/statistics/", team_tabs.statistics, name="statistics"),
     path("my-team/members/", team_tabs.members, name="members"),
     path("my-team/join/", joining.paste_link, name="paste_link"),
     path("my-team/found/", team.create, name="found"),

@@ -1,4 +1,4 @@
-"""The leaderboard and statistics pages, and the cross-table and rating plots that other pages show.
+"""The leaderboard, and the cross-table and rating plots that other pages show.
 
 The numbers come from `tournament.results`. Start with `views.py`.
 """

@@ -2,6 +2,8 @@ from __future__ import annotations
 
 from django.urls import path, re_path
 
+from tournament.web.statistics import views as statistics
+
 from . import views
 
 app_name = "standings"
@@ -9,5 +11,5 @@ urlpatterns = [
     path("leaderboard/", views.leaderboard_page, name="leaderboard"),
     re_path(r"^leaderboard\.(?P<form>csv|xlsx)$", views.export, name="export"),
     path("leaderboard/compare/", views.compare_teams, name="two"),
-    path("leaderboard/statistics/", views.statistics_page, name="statistics"),
+    path("leaderboard/statistics/", statistics.of_course, name="statistics"),
 ]

@@ -1,10 +1,9 @@
-"""Views for a course's leaderboard, the comparison of two teams, and the match statistics."""
+"""Views for a course's leaderboard and for the comparison of two teams."""
 
 from __future__ import annotations
 
 from functools import partial
 
-from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
@@ -17,15 +16,15 @@ from tournament.results.exports import tables
 from tournament.results.exports.leaderboard import leaderboard_rows
 from tournament.results.ratings import selectors as ratings
 from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.statistics.overview import Overview
 from tournament.web.common.access import requires
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.standings.comparison_page import ComparisonPage
 from tournament.web.standings.leaderboard_table import leaderboard_table
 from tournament.web.standings.podium import leaderboard_podium
-
-from .statistics_text import statistics_context
-
-STATISTICS_PER_PAGE = 100
+from tournament.web.statistics.coach import comparison_card
+from tournament.web.statistics.scopes import course_scope
+from tournament.web.statistics.text import gaps
 
 
 @require_safe
@@ -70,14 +69,8 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
         "is_choice_invalid": bool(request.GET) and page is None,
         "compared": page,
     }
+    if page:
+        overview = Overview(course_scope(course_of(request)).tournaments)
+        card = comparison_card(overview, (chosen[0].pk, chosen[1].pk))
+        context |= {"cards": [card] if card else [], "gaps": gaps(overview)}
     return render(request, "ratings/compare_teams.html", context)
-
-
-@require_safe
-@requires(Resource.STANDINGS)
-def statistics_page(request: HttpRequest) -> HttpResponse:
-    course = course_of(request)
-    teams = Paginator(leaderboard(course=course), STATISTICS_PER_PAGE)
-    context = statistics_context(page=request.GET.get("page"), course=course)
-    context |= {"teams": teams.get_page(request.GET.get("teams"))}
-    return render(request, "standings/statistics.html", context)

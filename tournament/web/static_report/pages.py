@@ -1,4 +1,4 @@
-"""The pages of the public report: standings, cross-table, teams, viewer and projector view."""
+"""The pages of the public report: standings, cross-table, statistics, teams and viewers."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ from tournament.web.static_report.contents import Contents, Pairing, load_rating
 from tournament.web.static_report.folder import Files, OutputFile
 from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, team_page
 from tournament.web.static_report.rendering import assets, render_page
+from tournament.web.static_report.statistics import ReportStatistics
 from tournament.web.static_report.team_results import PairingRow, match_result, team_context
 from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.summary import summary
@@ -39,7 +40,11 @@ from tournament.web.tournaments.views.job import verdict_of
 
 CELLS_PER_PAGE = 1024
 PROJECTOR_PAGE = "projector.html"
-_TABS = {"index.html": "Standings", "cross-table.html": "Cross-table"}
+_TABS = {
+    "index.html": "Standings",
+    "cross-table.html": "Cross-table",
+    "statistics.html": "Statistics",
+}
 
 
 def exported_tables(tournament: Tournament) -> dict[str, str]:
@@ -55,6 +60,7 @@ class Pages:
         self, contents: Contents, links: MatchFiles, previous_ranks: Mapping[int, int] | None
     ) -> None:
         self.contents, self.links, self.previous_ranks = contents, links, previous_ranks
+        self.statistics = ReportStatistics(contents, links)
         self.ratings = load_ratings(contents)
         self.team_pages = {line.entry.pk: team_page(line.entry.team) for line in contents.lines}
         tournament = contents.tournament
@@ -73,6 +79,9 @@ class Pages:
             VIEWER_PAGE: self._render("match.html", {}),
             **{self.team_pages[line.entry.pk]: self._team(line) for line in self.contents.lines},
             **self._cross_table(),
+            "statistics.html": self._render(
+                "statistics.html", {"statistics": self.statistics.page()}
+            ),
             **({PROJECTOR_PAGE: self._projector()} if self.has_projector else {}),
             "index.html": self._standings(),
         }
@@ -96,7 +105,8 @@ class Pages:
         axis = Axis.without_outliers(list(self.ratings.values()))
         found = tables(tournament)
         podium = tournament_podium(tournament, found, team_page)
-        featured = top_pairing(self.contents, self.links)
+        highlights = self.statistics.highlights
+        featured = None if highlights else top_pairing(self.contents, self.links)
         images = images_used(tournament).most_common()
         context = {
             "tables": [
@@ -108,6 +118,7 @@ class Pages:
             "has_overview": bool(podium or featured),
             "podium": podium,
             "featured": featured,
+            "highlights": highlights,
             "bracket": self.knockout and bracket_context(self.knockout, self._job_url),
             "downloads": exported_tables(tournament).items(),
             "ranking_rules": RankingRules(tournament),
@@ -126,6 +137,7 @@ class Pages:
     def _team(self, line: StandingsLine) -> OutputFile:
         context = team_context(self.contents, line, self._add_links)
         context |= {"root": "../", "rating": self.ratings.get(line.entry.pk)}
+        context["team_cards"] = self.statistics.team_cards(line.entry.team)
         return self._render("team.html", context)
 
     def _add_links(self, row: PairingRow, pairing: Pairing, opponent: Entry) -> None:

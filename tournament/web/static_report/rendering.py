@@ -28,6 +28,8 @@ _SHEETS = (
     "podium",
     "team",
     "bracket",
+    "layouts",
+    "statistics",
 )
 _FONT_SHEET = STATIC / "fonts/inter.css"
 

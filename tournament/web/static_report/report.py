@@ -63,12 +63,13 @@ def _report_files(tournament: Tournament, previous_ranks: Mapping[int, int] | No
     current = current.in_full() if tournament.shows_all else current
     contents = load_contents(current)
     matches = match_files(contents)
+    pages = Pages(contents, matches, previous_ranks)  # It adds the highlights' GIFs to `matches`.
     return {
         **{f"assets/{name}": file for name, file in font_files().items()},
         **dict(assets().values()),
         **matches.files,
         **_exports(current),
-        **Pages(contents, matches, previous_ranks).files(),
+        **pages.files(),
     }
 
 

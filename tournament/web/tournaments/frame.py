@@ -44,7 +44,7 @@ _RESULTS = {
     "jobs": ("Pairings", "jobs/"),
     "numbers": ("Statistics", "statistics/"),
 }
-_SERIES = {"overview": ("Season", "season/"), "settings": ("Settings", "settings/")}
+_SERIES = {"overview": ("Season", "season/"), "numbers": _RESULTS["numbers"]}
 _STAFF_RESULTS = {"similar": ("Code similarity", "similar/"), "audit": ("Activity log", "audit/")}
 
 
@@ -130,15 +130,18 @@ def feed_url(request: HttpRequest, tournament: Tournament, **query: str | int) -
 
 
 def _series_header(request: HttpRequest, series: Series, tab: str) -> dict[str, Any]:
+    context: dict[str, Any] = {"series": series, "tabs": _links(series, _SERIES, tab)}
     if not may(request, Resource.STAFF):
-        return {"series": series, "lead": schedule_text(series)}
+        return context | {"lead": schedule_text(series)}
     gradings = list(series.course.gradings.all())
-    context = {"series": series, "lead": series_summary(series, gradings)}
+    context["lead"] = series_summary(series, gradings)
     if not may(request, Resource.MANAGE):
         return context
     if tab == "overview" and series.nights.exclude(started_at=None).exists():
         context |= _release_button(series, gradings)
-    return context | {"tabs": _links(series, _SERIES, tab)}
+    return context | {
+        "tabs": _links(series, _SERIES | {"settings": ("Settings", "settings/")}, tab)
+    }
 
 
 def _release_button(source: Source, gradings: list[Grading]) -> dict[str, Any]:

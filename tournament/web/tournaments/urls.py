@@ -6,6 +6,7 @@ from tournament.web.deletion.views import delete_tournament
 from tournament.web.live import views as live
 from tournament.web.projector import views as projector
 from tournament.web.release import views as release
+from tournament.web.statistics import views as statistics
 from tournament.web.tournaments.views import job as job_views
 from tournament.web.tournaments.views import manage as manage_views
 from tournament.web.tournaments.views import pages as views
@@ -29,7 +30,7 @@ urlpatterns = [
     path(f"{_SLUG}live/cross-table/", live.table, {"name": "crosstable"}, name="live_crosstable"),
     path(f"{_SLUG}cross-table/", views.cross_table, name="crosstable"),
     path(f"{_SLUG}jobs/", views.jobs, name="jobs"),
-    path(f"{_SLUG}statistics/", views.statistics_tab, name="numbers"),
+    path(f"{_SLUG}statistics/", statistics.of_tournament, name="numbers"),
     path(f"{_SLUG}report.zip", report_views.report, name="report"),
     path(f"{_SLUG}projector/", projector.projector, name="projector"),
     path(f"{_SLUG}projector/reveal/", projector.report_progress, name="reveal"),

@@ -22,7 +22,7 @@ from tests.tournament.pipeline.submissions.upload_factories import (
     ready_agent,
     upload_form,
 )
-from tests.tournament.queries import playing_agents
+from tests.tournament.queries import matches_in_statistics, playing_agents
 from tests.tournament.volunteers.boinc_client import BoincClient, publish_app, submit_workunits
 from tests.tournament.volunteers.boinc_factories import (
     allow_students,
@@ -37,7 +37,6 @@ from tournament.domain.courses.enrolment import ARCHIVED, appoint
 from tournament.domain.courses.models import FIRST, Course
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.selectors import standings
-from tournament.results.standings.statistics import statistics
 from tournament.volunteers.models import Result
 from tournament.volunteers.services.people import admit, revoke_admission
 from tournament.volunteers.states import ServerState
@@ -78,10 +77,7 @@ def test_no_page_of_a_course_shows_or_links_to_another_course(
         assert all(link.startswith(ROBOTICS_URL) for link in links), (path, links)
         paths += links - set(paths)
     assert len(paths) > 20
-    assert (statistics(course=robotics).total.matches, statistics(course=FIRST).total.matches) == (
-        0,
-        18,
-    )
+    assert (matches_in_statistics(robotics), matches_in_statistics(FIRST)) == (0, 18)
 
 
 def test_an_upload_goes_to_the_team_in_the_course_of_the_url(bob, bobs_team, robotics, client_of):

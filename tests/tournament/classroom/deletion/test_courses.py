@@ -101,7 +101,6 @@ def test_all_rows_of_the_course_go_and_those_of_another_stay(
     left = all_rows()
     for label in LABELS:
         assert left[label] == [row for row in both[label] if row not in own[label]], label
-    assert list(left["standings.SiteTotals"][0]["statistics"]) == [str(robotics.pk)]
     people = {row["id"] for row in both["accounts.User"] if not row["is_placeholder"]}
     assert set(User.objects.values_list("pk", flat=True)) == people
     assert list(Host.objects.values()) == hosts

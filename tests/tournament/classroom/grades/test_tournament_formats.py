@@ -145,7 +145,6 @@ def test_a_withdrawn_opponent_or_an_annulled_job_does_not_count_as_zero(db):
 @pytest.mark.database
 def test_swiss_ranks_are_recomputed_after_the_migration(db):
     tournament = finished(make_teams(3), system="swiss", rounds=3)
-    statistics = SiteTotals.row().statistics
     migration = import_module("tournament.results.standings.migrations.0005_swiss_tie_break")
     with transaction.atomic():
         SiteTotals.locked()
@@ -153,7 +152,6 @@ def test_swiss_ranks_are_recomputed_after_the_migration(db):
         migration.delete_totals(apps, None)
     store_missing_totals()
     assert [line.entry.totals.rank for line in standings(tournament)] == [1, 2, 3]
-    assert SiteTotals.row().statistics == statistics
 
 
 def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):

@@ -27,7 +27,7 @@ from tournament.pipeline.dispatch import dispatcher as dispatch
 from tournament.pipeline.dispatch.dispatcher import Dispatcher
 from tournament.pipeline.dispatch.heartbeat import MasterStopped
 from tournament.pipeline.dispatch.result_storage import assimilate
-from tournament.pipeline.dispatch.validation import Validator
+from tournament.pipeline.dispatch.validation import Validation, Validator
 from tournament.results.replays.models import Gif
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.database]
@@ -109,7 +109,7 @@ def test_a_burst_of_results_is_validated_in_limited_batches():
     assert made.in_flight == 30
     assert len(checks.begun) == dispatch.MAX_VALIDATIONS
     for check in checks.begun:
-        check.set_result(["refused"])
+        check.set_result(Validation(["refused"]))
     made.step()
     assert len(checks.begun) == 30
     made.abandon()

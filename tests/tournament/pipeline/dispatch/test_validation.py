@@ -28,15 +28,15 @@ def validator():
     "result", [None, 7, [], {}, {"matches": 3}, {"matches": [{}] * 3}, "x" * 9]
 )
 def test_a_malformed_result_is_rejected_with_a_message(result):
-    assert validate_result(SPEC, result)
+    assert validate_result(SPEC, result).problems
 
 
 def test_an_unreadable_spec_also_rejects_the_result():
-    assert "cannot be read" in validate_result({}, {"matches": 3})[0] or validate_result({}, {})
+    assert validate_result({}, {"matches": 3}).problems
 
 
 def test_validation_runs_in_another_process(validator):
-    assert validator.submit(SPEC, {}).result(timeout=LONG_TIMEOUT)
+    assert validator.submit(SPEC, {}).result(timeout=LONG_TIMEOUT).problems
     assert len(active_children()) == 1
     validator.close()
     assert active_children() == []

@@ -14,6 +14,7 @@ from tests.tournament.factories import (
     make_tournament,
     store_totals,
 )
+from tests.tournament.queries import matches_in_statistics
 from tests.tournament.results.standings.reference import tallies
 from tournament.domain.courses.models import FIRST
 from tournament.domain.tournaments.models import Job
@@ -21,7 +22,7 @@ from tournament.domain.tournaments.states import EntryState, JobState, JobWinner
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.results.standings.points import JobResult
 from tournament.results.standings.selectors import entries_of, head_to_head, history, standings
-from tournament.results.standings.statistics import Statistics, statistics
+from tournament.results.statistics.overview import Overview
 from tournament.web.standings.cross_table import BLOCK_SIZE, blocks, cross_table
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
@@ -177,21 +178,16 @@ def test_statistics_add_up_over_sides_ends_faults_and_layouts():
     finish_job(jobs[0], JobWinner.FIRST, score=6, faults=["crash"])
     finish_job(jobs[1], JobWinner.SECOND, score=-3)
     finish_job(jobs[2], JobWinner.DRAW, score=0)
-    found = statistics(tournament, course=FIRST)
+    found = Overview([tournament])
     total = found.total
-    assert (total.matches, total.moves) == (9, 360)
-    assert (total.red, total.blue, total.drawn) == (1, 1, 7)
-    assert total.margin == pytest.approx(1.0)
+    assert (total.matches, total.red, total.blue, total.drawn) == (9, 1, 1, 7)
     assert (found.ends, found.faults) == ({"length": 9}, {"crash": 1})
     assert {name: sums.matches for name, sums in found.layouts.items()} == {"one": 6, "two": 3}
-    assert statistics(course=FIRST) == found
+    assert matches_in_statistics(FIRST) == 9
 
 
 def test_statistics_without_matches_are_zero():
-    assert statistics(course=FIRST) == Statistics()
-    assert (
-        statistics(course=FIRST).total.margin == statistics(course=FIRST).total.average_moves == 0
-    )
+    assert matches_in_statistics(FIRST) == 0
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
@@ -203,8 +199,6 @@ def test_the_queries_do_not_grow_with_the_teams(state, django_assert_max_num_que
             lines = standings(tournament)
         with django_assert_max_num_queries(2):
             cross_table(tournament, lines)
-        with django_assert_max_num_queries(4):
-            statistics(tournament, course=FIRST)
         team = lines[0].entry.team
         with django_assert_max_num_queries(4):
             history(entries_of(team))

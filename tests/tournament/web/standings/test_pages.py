@@ -8,16 +8,13 @@ import pytest
 
 from tests.tournament.factories import (
     enter_teams,
-    finish_job,
     make_played_tournament,
-    make_teams,
     make_tournament,
     store_totals,
 )
 from tests.tournament.simulated_term import update_ratings
 from tournament.domain.agents.models import Membership, Team
 from tournament.domain.courses.models import FIRST
-from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.ratings.leaderboard import leaderboard
 from tournament.web.agents.views.team import TOURNAMENTS_PER_PAGE
@@ -46,20 +43,7 @@ def test_the_statistics_name_every_layout(anonymous):
     make_played_tournament(3)
     html = anonymous.get("/leaderboard/statistics/").content.decode()
     assert "one" in html
-    assert "No matches were forfeited." in html
-
-
-def test_the_statistics_show_computing_times(anonymous):
-    tournament = make_tournament(state=TournamentState.RUNNING)
-    finish_job(enter_teams(tournament, make_teams(2))[0])
-    Match.objects.update(seconds=1.2504)
-    Match.objects.filter(number=3).update(seconds=200)
-    page = f"{tournament.get_absolute_url()}statistics/"
-    for html in (anonymous.get(page).text, anonymous.get("/leaderboard/statistics/").text):
-        text = " ".join(re.sub("<[^>]*>", " ", html).split())
-        assert "67.5 s computing time per match" in text
-        assert "3 min total computing time" in text
-        assert re.search(r"one 2 .* 1\.3 s two 1 .* 200\.0 s", text)
+    assert "No match was forfeited." in html
 
 
 @pytest.mark.parametrize("url", PAGES)

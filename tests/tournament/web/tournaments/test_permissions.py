@@ -80,7 +80,7 @@ WALK = [
     *(Endpoint(f"{TOURNAMENT}{page}/", allow(I)) for page in ("settings", "extensions", "grades")),
     Endpoint(f"{TOURNAMENT}results/", allow(I), "post"),
     Endpoint(f"{SERIES}edit/", allow(I)),
-    *(Endpoint(SERIES + page, allow(*Audience)) for page in ("season/", CELL)),
+    *(Endpoint(SERIES + page, allow(*Audience)) for page in ("season/", "statistics/", CELL)),
     Endpoint(SERIES + CELL, allow(I), "post"),
     *(Endpoint(f"{SERIES}season/2027-01-01/", allow(I), method) for method in ("get", "post")),
     Endpoint(SERIES, allow(T, I)),

@@ -46,7 +46,7 @@ PAGES = (
     *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
     *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
     *("/my-team/results/", "/my-team/submissions/", "/my-team/summary/", "/my-team/status/"),
-    "/leaderboard.csv",
+    *("/leaderboard.csv", "/my-team/statistics/", "/teams/night-owls/?tournament=tiny-cup"),
     "/leaderboard/compare/?team=night-owls&team=early-birds",
 )
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
-from django.db.models import F
+from django.db.models import F, Q
 
 from tournament.core.background import work_queue
 from tournament.core.files import store
@@ -16,6 +16,7 @@ from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.replays import gif_rendering
 from tournament.results.replays.models import Gif
+from tournament.results.statistics.recount import prepare_report
 from tournament.web.static_report.folder import PRIVATE, FolderError, check_folder, is_report
 from tournament.web.static_report.private_files import write_private_files
 from tournament.web.static_report.report import write_report
@@ -47,8 +48,9 @@ class Command(BaseCommand):
                     "Replays and logs of this tournament have expired, so the earlier export may"
                     " have their only copies. Choose new folders."
                 )
+            highlights = [gif.match_id for gif in prepare_report(tournament)]
             if not options["no_gifs"]:
-                self._render_gifs(tournament)
+                self._render_gifs(tournament, highlights)
             write_report(tournament, out)
             self.stdout.write(f"Report: {out / 'index.html'}")
             if private:
@@ -66,9 +68,10 @@ class Command(BaseCommand):
         if tournament.withholds:
             self.stderr.write("Warning: the report contains results that are hidden on the site.")
 
-    def _render_gifs(self, tournament: Tournament) -> None:
-        """Render each pairing's GIF, unless it exists or a background worker is rendering it."""
-        shown = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
+    def _render_gifs(self, tournament: Tournament, highlights: list[int]) -> None:
+        """Render the report's GIFs, except those that exist or that a worker is rendering."""
+        is_shown = Q(number=F("job__representative")) | Q(pk__in=highlights)
+        shown = Match.objects.filter(is_shown, job__tournament=tournament)
         shown = shown.filter(job__pruned_after_days=None)
         gifs = {one.match_id: one for one in Gif.objects.filter(match__job__tournament=tournament)}
         missing = [one for one in shown if one.pk not in gifs or not store.has(gifs[one.pk].sha256)]

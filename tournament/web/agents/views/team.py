@@ -57,6 +57,7 @@ from tournament.web.common.access import SignedInRequest, may, requires
 from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.flash_messages import flash_result
 from tournament.web.standings import rating_plots
+from tournament.web.statistics.team_statistics import team_cards
 
 SIGN_IN_REASON = "You need an account to create or join a team, submit agents and see your results."
 ACTIVATION_NOTE = "The next submission that passes its check will become active instead."
@@ -128,7 +129,7 @@ def team_page(
 def record_context(
     team: Team, lines: list[LeaderboardLine], page: str | None = None
 ) -> dict[str, Any]:
-    """Return the template context for a team's rating, tournaments, pairings and opponents.
+    """Return the template context for a team's rating, tournaments and opponents.
 
     `lines` is the course's leaderboard. `page` selects a page of the tournament list.
     """
@@ -142,7 +143,6 @@ def record_context(
         "line": line_of(team, lines),
         "rating": own,
         "history": own and rating_plots.history(latest_versions(team), baselines),
-        "recent": recent_pairings(team, PAIRINGS_IN_RESULTS),
         "opponents": head_to_head(team),
     }
 
@@ -303,6 +303,7 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "rename": TeamForm(initial={"name": team.name}),
         "merge": MergeForm(team=team),
         "add": MemberForm(team=team),
+        "team_cards": team_cards(request, team),
         **record_context(team, lines, request.GET.get("page")),
     }
     return render(request, "agents/team.html", context)

@@ -1,4 +1,4 @@
-"""Views for the *Submissions*, *Results* and *Members* tabs of *My team*, and for its header."""
+"""Views for the tabs of *My team* after the first, and for its header."""
 
 from __future__ import annotations
 
@@ -22,11 +22,13 @@ from tournament.web.agents.forms import InviteForm
 from tournament.web.agents.member_lists import InvitationRow, teammate_rows
 from tournament.web.agents.submission_details import submission_rows
 from tournament.web.agents.team_header import TeamHeader, team_header
+from tournament.web.agents.team_results import recent_pairings
 from tournament.web.common.access import SignedInRequest, requires
 from tournament.web.common.current_course import course_of
 from tournament.web.standings import team_pairings
+from tournament.web.statistics.team_statistics import team_cards
 
-from .team import SIGN_IN_REASON, comparable_versions, record_context
+from .team import PAIRINGS_IN_RESULTS, SIGN_IN_REASON, comparable_versions, record_context
 
 SUBMISSIONS_PER_PAGE = 20
 
@@ -75,11 +77,22 @@ def results(request: SignedInRequest) -> HttpResponse:
         "team": team,
         "may_debug": True,
         "pairing_columns": team_pairings.SITE_COLUMNS,
+        "recent": recent_pairings(team, PAIRINGS_IN_RESULTS),
         "latest": latest,
         "failures": from_forfeits(forfeits.in_tournament(latest), latest.entry) if latest else [],
         **record,
     }
     return render(request, "agents/results.html", context)
+
+
+@requires(Resource.ACCOUNT, SIGN_IN_REASON)
+@require_safe
+def statistics(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    context = {"header": team_header(team), "team": team, "team_cards": team_cards(request, team)}
+    return render(request, "agents/statistics.html", context)
 
 
 @requires(Resource.ACCOUNT, SIGN_IN_REASON)

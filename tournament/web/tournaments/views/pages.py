@@ -31,7 +31,7 @@ from tournament.web.live.access import Scope, expect_polls
 from tournament.web.live.copies import watched_parts
 from tournament.web.live.fragments import TableChoice, table_for
 from tournament.web.stalls import host_shortage
-from tournament.web.standings.statistics_text import statistics_context
+from tournament.web.statistics.highlight_cards import site_highlights
 from tournament.web.tournaments.cross_table_menus import block_menus
 from tournament.web.tournaments.frame import feed_url, render_tab
 from tournament.web.tournaments.pairing_rows import PairingRow
@@ -93,6 +93,7 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
     context |= {
         "feed": feed_url(request, tournament, table=table.name),
         "spares_staff": spares_staff,
+        "highlights": [] if spares_staff else site_highlights(tournament),
         "ranking_rules": RankingRules(tournament),
     }
     return render_tab(request, tournament, "overview", "tournaments/standings.html", **context)
@@ -146,16 +147,6 @@ def jobs(request: HttpRequest, slug: str) -> HttpResponse:
         "own_team": own,
     }
     return render_tab(request, tournament, "jobs", "tournaments/jobs.html", **context)
-
-
-@require_safe
-@requires(Resource.STANDINGS)
-def statistics_tab(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = get_tournament(request, slug)
-    context = statistics_context(
-        tournament, course=tournament.course_id, page=request.GET.get("page")
-    )
-    return render_tab(request, tournament, "numbers", "tournaments/statistics.html", **context)
 
 
 @require_safe

@@ -1,0 +1,164 @@
+"""The decisions on which differences are findings, and which may be luck.
+
+If teams and layouts are all alike, a page may name a layout, a colour or the first move with a
+probability of at most `RISK`. Its questions share that risk, and so do the teams and layouts that
+a question looks at (the Bonferroni correction). Habits have a risk of their own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from typing import NamedTuple
+
+from pacman_engine.match.analysis.figures import HABITS, Habit
+from tournament.domain.tournaments.formats import System
+from tournament.results.statistics.overview import MIN_MATCHES_FOR_STYLE, Overview, TeamStatistics
+from tournament.results.statistics.significance import (
+    Correlation,
+    Trials,
+    deviation,
+    difference,
+    imbalance,
+    p_value,
+)
+from tournament.results.statistics.sums import Outcomes, Record
+
+RISK = 0.05
+_QUESTIONS_ABOUT_ALL = 5  # weak layouts, colour, first move, draws and forfeits
+_QUESTIONS_ABOUT_A_TEAM = 2  # weak layouts and colour
+_MATCHES_PER_LAYOUT = 2  # in one pairing
+
+
+def _is_finding(z: float, tests: int) -> bool:
+    """Return True if luck would rarely give one of this many one-sided `tests` such a result."""
+    return p_value(z) * tests <= RISK
+
+
+class Weakness(NamedTuple):
+    """A team's record on a layout or with a colour, which is clearly worse than the `rest`."""
+
+    team: TeamStatistics
+    name: str
+    record: Record
+    rest: Record
+    z: float
+
+
+def _trials(record: Record) -> Trials:
+    return Trials(record.matches, record.points, record.expected)
+
+
+def form(team: TeamStatistics, record: Record, inflation: float = 1.0) -> float:
+    """Return by how many standard errors a part of a team's record is better than the rest."""
+    return deviation(_trials(record), _trials(team.record.without(record)), inflation)
+
+
+def _weaknesses(
+    team: TeamStatistics, records: Mapping[str, Record], tests: int, pairing_effect: float
+) -> Iterator[Weakness]:
+    for name, record in records.items():
+        rest = team.record.without(record)
+        is_worse = record.points * rest.matches < rest.points * record.matches
+        if is_worse and _is_finding(min(0, form(team, record)), tests):  # Saves the next step.
+            z = form(team, record, team.repetition * pairing_effect)
+            if _is_finding(z, tests):
+                yield Weakness(team, name, record, rest, z)
+
+
+def weak_layouts(overview: Overview, team: TeamStatistics | None = None) -> list[Weakness]:
+    """Return the weak layouts of one team or of all, clearest first."""
+    teams = [team] if team else overview.teams
+    questions = _QUESTIONS_ABOUT_A_TEAM if team else _QUESTIONS_ABOUT_ALL
+    tests = questions * sum(len(one.layouts) for one in teams)
+    found = (
+        weakness
+        for one in teams
+        for weakness in _weaknesses(one, one.layouts, tests, overview.pairing_effect)
+    )
+    return sorted(found, key=lambda one: one.z)
+
+
+def weak_colour(team: TeamStatistics) -> Weakness | None:
+    tests = _QUESTIONS_ABOUT_A_TEAM * len(team.colours)
+    return next(_weaknesses(team, team.colours, tests, 1.0), None)
+
+
+def has_advantage(overview: Overview, wins: int, losses: int) -> bool:
+    """Return True if one colour, or one place in the order of moves, clearly wins more often."""
+    return _is_finding(imbalance(wins, losses, overview.repetition), 2 * _QUESTIONS_ABOUT_ALL)
+
+
+def prone_layouts(overview: Overview, count: Callable[[Outcomes], int]) -> list[str]:
+    """Return the layouts that clearly give more draws or forfeits than the rest, clearest first."""
+    total, found = overview.total, {}
+    rate = count(total) / total.matches
+    for name, own in overview.layouts.items():
+        others = total.matches - own.matches
+        found[name] = deviation(
+            Trials(own.matches, count(own), rate * own.matches),
+            Trials(others, count(total) - count(own), rate * others),
+            overview.repetition * _MATCHES_PER_LAYOUT,
+        )
+    tests = _QUESTIONS_ABOUT_ALL * len(found)
+    prone = (name for name, z in found.items() if z > 0 and _is_finding(z, tests))
+    return sorted(prone, key=lambda name: -found[name])
+
+
+class Leaders(NamedTuple):
+    """The team with the best record, and the one that would have it without each layout."""
+
+    overall: TeamStatistics
+    without: dict[str, TeamStatistics]
+
+
+def leaders(overview: Overview) -> Leaders | None:
+    """Return None if the teams' records cannot be compared, because their opponents differ."""
+    teams = [one for one in overview.teams if not one.team.is_baseline]
+    is_even = overview.newest.system in (System.ROUND_ROBIN, System.BASELINES)
+    if not (is_even and overview.is_single and teams[1:] and len(overview.layouts) > 1):
+        return None
+
+    def share(team: TeamStatistics, layout: str = "") -> float:
+        part = team.layouts.get(layout, Record())
+        return (team.record.points - part.points) / (team.record.matches - part.matches or 1)
+
+    best = max(teams, key=share)
+    if sum(share(one) == share(best) for one in teams) > 1:
+        return None
+    others = {name: max([best, *teams], key=lambda t: share(t, name)) for name in overview.layouts}
+    return Leaders(best, {name: team for name, team in others.items() if team is not best})
+
+
+class Link(NamedTuple):
+    """How a value goes with winning, over the teams. It `is_clear` if it is more than luck."""
+
+    correlation: Correlation
+    is_clear: bool
+
+
+def link_to_winning(
+    overview: Overview, value: Callable[[TeamStatistics], float | None], questions: int = 1
+) -> Link | None:
+    teams = (one for one in overview.teams if one.played_out >= MIN_MATCHES_FOR_STYLE)
+    pairs = [(found, one.share_of_points) for one in teams if (found := value(one)) is not None]
+    correlation = Correlation.of(pairs)
+    return Link(correlation, _is_finding(correlation.z, 2 * questions)) if correlation else None
+
+
+def habit_links(overview: Overview) -> dict[Habit, Link]:
+    """Return the habits' links to winning, strongest first."""
+    found = {}
+    for habit in HABITS:
+        if link := link_to_winning(overview, lambda one: one.mean(habit), len(HABITS)):  # noqa: B023
+            found[habit] = link
+    return dict(sorted(found.items(), key=lambda item: -abs(item[1].correlation.value)))
+
+
+def clear_differences(one: TeamStatistics, other: TeamStatistics) -> list[Habit]:
+    """Return the habits in which two submissions clearly differ, clearest first."""
+    inflation = max(one.repetition, other.repetition)
+    found = {
+        habit: difference(one.habits[habit], other.habits[habit], inflation) for habit in HABITS
+    }
+    clear = (habit for habit, z in found.items() if _is_finding(z, 2 * len(HABITS)))
+    return sorted(clear, key=lambda habit: -abs(found[habit]))

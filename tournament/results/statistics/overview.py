@@ -1,0 +1,201 @@
+"""The statistics of one or more tournaments together, such as the runs of a league.
+
+A team's figures cover only its newest submission, and only the tournaments with the same game as
+the newest one. The totals by layout cover every match.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from pacman_engine.match.analysis.figures import HABITS, Habit
+from pacman_engine.rules import Rules
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.results.statistics.highlights import Highlight
+from tournament.results.statistics.significance import Sample, repetition
+from tournament.results.statistics.stored_summaries import Summaries, load_summaries
+from tournament.results.statistics.summary import SIDES, Stored, Summary, TeamSummary
+from tournament.results.statistics.sums import Outcomes, Ratio, Record, SlowestMove, add_up
+from tournament.results.statistics.upsets import Surprises, Upset
+
+MIN_MATCHES_FOR_STYLE = 3
+
+
+def _by_key[T](kind: type[T], tables: Iterable[Mapping[str, Stored]]) -> dict[str, T]:
+    rows = defaultdict(list)
+    for table in tables:
+        for key, row in table.items():
+            rows[key].append(row)
+    return {key: add_up(kind, rows[key]) for key in sorted(rows)}
+
+
+def _total(counts: Iterable[Mapping[str, int]]) -> Counter[str]:
+    total: Counter[str] = Counter()
+    for one in filter(None, counts):
+        total.update(one)
+    return total
+
+
+@dataclass(eq=False)
+class TeamStatistics:
+    """One submission's sums. `parts` has its summary for each entry ID, newest first."""
+
+    team: Team
+    agent: int
+    version: int
+    parts: dict[int, TeamSummary]
+
+    @cached_property
+    def layouts(self) -> dict[str, Record]:
+        return _by_key(Record, (one["layouts"] for one in self.parts.values()))
+
+    @cached_property
+    def colours(self) -> dict[str, Record]:
+        tables = (dict(zip(SIDES, one["colours"], strict=True)) for one in self.parts.values())
+        found = _by_key(Record, tables)
+        return {side: found[side] for side in SIDES}
+
+    @cached_property
+    def record(self) -> Record:
+        return add_up(Record, self.colours.values())
+
+    @cached_property
+    def habits(self) -> dict[Habit, Ratio]:
+        columns = zip(*(one["habits"] for one in self.parts.values()), strict=True)
+        return {habit: add_up(Ratio, rows) for habit, rows in zip(HABITS, columns, strict=True)}
+
+    @property
+    def played_out(self) -> int:
+        """The number of matches behind the averages."""
+        return self.habits[HABITS[0]].matches
+
+    def mean(self, habit: Habit) -> float | None:
+        ratio = self.habits[habit]
+        return ratio.mean if ratio.y and ratio.matches >= MIN_MATCHES_FOR_STYLE else None
+
+    @cached_property
+    def share_of_points(self) -> float:
+        """The points per match that was played out, where a draw is half a win."""
+        return sum(one["points"] for one in self.parts.values()) / (self.played_out or 1)
+
+    @cached_property
+    def faults(self) -> Counter[str]:
+        return _total(one["faults"] for one in self.parts.values())
+
+    @cached_property
+    def seconds_per_move(self) -> float | None:
+        turns = sum(one["timed_turns"] for one in self.parts.values())
+        return sum(one["seconds"] for one in self.parts.values()) / turns if turns else None
+
+    @property
+    def slowest(self) -> SlowestMove | None:
+        found = (SlowestMove(*row) for one in self.parts.values() if (row := one["slowest"]))
+        return max(found, default=None)
+
+    @property
+    def slowest_startup(self) -> float | None:
+        return max(filter(None, (one["startup"] for one in self.parts.values())), default=None)
+
+    @cached_property
+    def repetition(self) -> float:
+        return repetition([Sample(*one["sample"]) for one in self.parts.values()])
+
+
+class Overview:
+    """The sums of `tournaments`, which are ordered newest first."""
+
+    def __init__(self, tournaments: Sequence[Tournament], found: Summaries | None = None) -> None:
+        self._found = found = found or load_summaries(tournaments)
+        self.tournaments = [
+            one
+            for one in tournaments
+            if one.pk in found.by_tournament and found.by_tournament[one.pk]["layouts"]
+        ]
+        self._summaries = [found.by_tournament[one.pk] for one in self.tournaments]
+        self.is_single = len(self.tournaments) == 1
+        self.layouts = _by_key(Outcomes, (one["layouts"] for one in self._summaries))
+        self.total = add_up(Outcomes, self.layouts.values())
+        self.ends = _total(one["ends"] for one in self._summaries)
+        self.faults = _total(one["faults"] for one in self._summaries)
+
+    @property
+    def pending(self) -> int:
+        """The number of matches that are in no figure yet."""
+        return self._found.pending
+
+    def lacking(self, *, is_counting: bool) -> int:
+        """Return the matches without figures that are still being counted, or that never will."""
+        return sum(
+            summary["lacking"]
+            for pk, summary in self._found.by_tournament.items()
+            if (pk in self._found.counting) == is_counting
+        )
+
+    @property
+    def newest(self) -> Tournament:
+        return self.tournaments[0]
+
+    @property
+    def red_always_starts(self) -> bool:
+        return all(Rules.named(one.rules).starter == "red" for one in self.tournaments)
+
+    @cached_property
+    def team_of_entry(self) -> dict[int, Team]:
+        return {entry: teams.team for teams in self.teams for entry in teams.parts}
+
+    @cached_property
+    def teams(self) -> list[TeamStatistics]:
+        """The teams by their rank in a single tournament, or else by their records."""
+        return sorted(self._submissions(), key=self._position)
+
+    def _submissions(self) -> list[TeamStatistics]:
+        same = {
+            one.pk: summary
+            for one, summary in zip(self.tournaments, self._summaries, strict=True)
+            if (one.rules, one.length) == (self.newest.rules, self.newest.length)
+        }
+        entries = Entry.objects.filter(tournament__in=same).order_by()
+        rows = entries.values_list("tournament", "pk", "team", "agent", "agent__version")
+        teams = Team.objects.filter(pk__in=entries.values("team")).in_bulk()
+        order, found = list(same), dict[int, TeamStatistics]()
+        for key, entry, team, agent, version in sorted(rows, key=lambda row: order.index(row[0])):
+            if part := same[key]["teams"].get(str(entry)):
+                if team not in found:
+                    found[team] = TeamStatistics(teams[team], agent, version, {})
+                if found[team].agent == agent:
+                    found[team].parts[entry] = part
+        return list(found.values())
+
+    def _position(self, one: TeamStatistics) -> tuple[float, float, int]:
+        rank = next(iter(one.parts.values()))["rank"] if self.is_single else 0
+        # One win and one loss are added, so that three lucky matches do not lead a league.
+        share = (one.record.points + 1) / (one.record.matches + 2)
+        return float("inf") if rank is None else rank, -share, one.team.pk
+
+    def of_team(self, team: int | None) -> TeamStatistics | None:
+        return next((one for one in self.teams if one.team.pk == team), None)
+
+    @cached_property
+    def repetition(self) -> float:
+        return repetition([Sample(*one["sample"]) for one in self._summaries])
+
+    @cached_property
+    def pairing_effect(self) -> float:
+        """The factor by which luck is larger because a pairing's matches on a layout end alike."""
+        alone = sum(one["surprise"] for one in self._summaries)
+        shared = sum(one["shared_surprise"] for one in self._summaries)
+        return 1 + max(0.0, shared) / alone if alone else 1.0
+
+    @property
+    def surprises(self) -> Surprises:
+        """The upsets and circles of the newest tournament."""
+        found = Surprises(*self._summaries[0]["surprises"])
+        return found._replace(top_upsets=[Upset(*one) for one in found.top_upsets])
+
+
+def highlights_of(summary: Summary | None) -> list[Highlight]:
+    return [Highlight(*one) for one in summary["highlights"]] if summary else []
