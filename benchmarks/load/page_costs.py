@@ -4,6 +4,7 @@ python -m benchmarks.load.page_costs fill TEAMS RUNS    creates a term of daily 
 python -m benchmarks.load.page_costs pages              prints the ratio for every page
 python -m benchmarks.load.page_costs course STUDENTS RUNS  creates a large course with a gradebook
 python -m benchmarks.load.page_costs staff              prints the ratios for that course
+python -m benchmarks.load.page_costs statistics         prints seconds and ratios for statistics
 """
 
 from __future__ import annotations
@@ -42,6 +43,9 @@ def main(what: str, *numbers: str) -> None:
         return
     if what == "course":
         large_course.create(*map(int, numbers))
+        return
+    if what == "statistics":
+        print(json.dumps({name: cost(*page) for name, page in statistics_pages().items()}))
         return
     update_ratings()
     if what == "staff":
@@ -88,6 +92,25 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "a series, as a student": (PLAYER, "/series/1/season/"),
         "grades": (STAFF, "/gradings/1/"),
         "new tournament": (STAFF, "/tournaments/new/"),
+    }
+
+
+def statistics_pages() -> dict[str, tuple[str, str]]:
+    """Return the pages with statistics like `pages`, for the data of `statistics_data`."""
+    from benchmarks.load.tournament_history import PLAYER, STAFF
+    from tournament.domain.tournaments.models import Tournament
+
+    newest = Tournament.objects.latest("started_at")
+    whole = (newest.series or newest).get_absolute_url()
+    return {
+        "first page": (PLAYER, newest.get_absolute_url()),
+        "statistics": (PLAYER, f"{whole}statistics/"),
+        "statistics for staff": (STAFF, f"{whole}statistics/"),
+        "course statistics": ("", "/leaderboard/statistics/"),
+        "a team": (PLAYER, "/teams/team-000/"),
+        "My team's statistics": (PLAYER, "/my-team/statistics/"),
+        "a team's matches": ("", "/teams/team-000/matches/"),
+        "two teams": ("", "/leaderboard/compare/?team=team-000&team=team-001"),
     }
 
 
@@ -146,7 +169,11 @@ def connected_costs(staff: str) -> dict[str, float]:
 
 
 def ratio(username: str, url: str) -> float:
-    """Return the median CPU time of `url` divided by that of `/guide/`, requested alternately."""
+    return cost(username, url)[1]
+
+
+def cost(username: str, url: str) -> tuple[float, float]:
+    """Return the median CPU time of `url`, and its ratio to `/guide/`, requested alternately."""
     from django.conf import settings
     from django.test import Client
 
@@ -165,7 +192,7 @@ def ratio(username: str, url: str) -> float:
             found.append(process_time() - begun)
             if response.status_code != 200:
                 raise RuntimeError(f"{path} answers {response.status_code}")
-    return median(times[url]) / median(times[GUIDE])
+    return median(times[url]), median(times[url]) / median(times[GUIDE])
 
 
 if __name__ == "__main__":
