@@ -16,7 +16,8 @@ from tournament.core.background.mail import UNDELIVERED, send_again
 from tournament.core.background.work import WorkState
 from tournament.domain.agents.enrolled_people import invitation_text, unclaimed_entries
 from tournament.domain.courses.enrolment import lock
-from tournament.domain.courses.models import AnyCourse, InvitationMail
+from tournament.domain.courses.models import AnyCourse, Enrolment, InvitationMail
+from tournament.results.exports.rows import Columns, Rows
 
 KIND = "mails"
 MIN_RESEND_INTERVAL = timedelta(minutes=10)
@@ -48,12 +49,15 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
     return retried + len(before)
 
 
-def link_rows(course: AnyCourse) -> list[dict[str, str]]:
+def link_rows(course: AnyCourse) -> Rows[Enrolment]:
     """Return the personal link of everyone who has not registered, for staff to hand out."""
-    return [
-        {"name": str(one), "email": one.email, "login": one.login, "link": one.link}
-        for one in unclaimed_entries().filter(course=course).exclude(token="")
-    ]
+    columns: Columns[Enrolment] = {
+        "name": str,
+        "email": lambda one: one.email,
+        "login": lambda one: one.login,
+        "link": lambda one: one.link,
+    }
+    return Rows(columns, unclaimed_entries().filter(course=course).exclude(token=""))
 
 
 def compose(mail: InvitationMail) -> EmailMessage | None:

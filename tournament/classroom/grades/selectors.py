@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cache
 from itertools import chain
-from typing import Any
 
 from django.db.models import Case, Q, TextField, When
 from django.db.models.functions import Cast
@@ -25,6 +24,7 @@ from tournament.domain.tournaments.late_code import late_code_in
 from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 from tournament.domain.tournaments.states import JobState, TournamentState
 from tournament.domain.tournaments.visibility import withholding
+from tournament.results.exports.rows import Columns, Rows
 
 from . import calculated, disqualifications, overrides
 from .calculation import graded_tournaments, is_public, runs_revealed_by, source_tournaments
@@ -236,7 +236,7 @@ def visible_grades(grading: Grading) -> list[Grade]:
     return [one for one in published(grading) if (grading.pk, one.person_id) not in withheld]
 
 
-def export_rows(grading: Grading, *, released: bool = False) -> list[dict[str, Any]]:
+def export_rows(grading: Grading, *, released: bool = False) -> Rows[Grade]:
     """Return a download's rows, with the current grades or only the `released` ones.
 
     Writes nothing, as downloads use a read-only snapshot.
@@ -247,23 +247,21 @@ def export_rows(grading: Grading, *, released: bool = False) -> list[dict[str, A
     disqualified = disqualifications.of_course(grading.course_id)
     borrowed = borrowed_addresses(grading.course_id)
     grades = visible_grades(grading) if released else preview.grades
-    return [
-        {
-            "full_name": str(one.person),
-            "email": "" if one.person_id in borrowed else one.person.address,
-            "login": one.person.login,
-            "number": one.person.number,
-            "team": one.entry.team.name if one.entry else one.team.name if one.team else "",
-            "grade": overrides.EXCUSED if one.is_excused else float(one.value),
-            "out_of": float(one.most),
-            "reason": one.reason.replace("\n", " "),
-            "kept": one.person_id in kept,
-            "provisional": one.is_provisional,
-            "sanctions": disqualifications.describe(disqualified.get(one.person_id, [])),
-            "released": one.person_id not in changed,
-        }
-        for one in grades
-    ]
+    columns: Columns[Grade] = {
+        "full_name": lambda one: str(one.person),
+        "email": lambda one: "" if one.person_id in borrowed else one.person.address,
+        "login": lambda one: one.person.login,
+        "number": lambda one: one.person.number,
+        "team": lambda one: one.entry.team.name if one.entry else one.team.name if one.team else "",
+        "grade": lambda one: overrides.EXCUSED if one.is_excused else float(one.value),
+        "out_of": lambda one: float(one.most),
+        "reason": lambda one: one.reason.replace("\n", " "),
+        "kept": lambda one: one.person_id in kept,
+        "provisional": lambda one: one.is_provisional,
+        "sanctions": lambda one: disqualifications.describe(disqualified.get(one.person_id, [])),
+        "released": lambda one: one.person_id not in changed,
+    }
+    return Rows(columns, grades)
 
 
 def own_grades(user: int, course: Course) -> list[Grade]:

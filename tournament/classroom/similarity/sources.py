@@ -22,6 +22,7 @@ from tournament.domain.agents.models import Agent
 from tournament.domain.agents.public_sources import baselines
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import ENTERED
+from tournament.results.exports.rows import Columns, Rows
 from tournament.results.exports.tables import as_csv
 
 from .code_selection import Selection, select
@@ -35,6 +36,10 @@ from .models import StarterCode
 from .sample_teams import sample_files, usual_fingerprints
 
 _PYTHON_BLOCK = re.compile(r"```python\n(.*?)```", re.DOTALL)
+_FOLDER_COLUMNS: Columns[Entry] = {
+    "folder": lambda entry: file_name(entry.team),
+    "team": lambda entry: entry.team.name_for_staff,
+}
 
 
 def entries_of(tournament: Tournament) -> QuerySet[Entry]:
@@ -49,9 +54,8 @@ def write_sources(file: BinaryIO, tournament: Tournament) -> None:
     before all of them. `teams.csv` says whose each folder is.
     """
     entries = list(entries_of(tournament))
-    folders = [{"folder": file_name(one.team), "team": one.team.name_for_staff} for one in entries]
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
-        archive.writestr("teams.csv", "".join(as_csv(folders)))
+        archive.writestr("teams.csv", "".join(as_csv(Rows(_FOLDER_COLUMNS, entries))))
         for entry in entries:
             for name, data in _archive(entry.agent).files.items():
                 archive.writestr(f"submissions/{file_name(entry.team)}/{name}", data)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict
+from collections.abc import Mapping, Sequence
+from dataclasses import fields
 from decimal import Decimal
+from operator import attrgetter
 from pathlib import Path
+from typing import NamedTuple
 
 from pymw_bridge.atomic_file import write_atomically
 from tournament.classroom.course_files.reading import FileMarks
@@ -20,9 +22,20 @@ from tournament.classroom.marks.text import plain
 from tournament.classroom.submission_downloads.contents import Download, FoundTeam, Person, Skipped
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Tournament
-from tournament.results.exports.tables import Row, as_csv
+from tournament.results.exports.rows import Columns, Rows
+from tournament.results.exports.tables import as_csv
 
 _NOT_QUALIFIED = "The team did not qualify for this tournament."
+
+
+class _Result(NamedTuple):
+    """One submitter's marks."""
+
+    team: FoundTeam | Skipped
+    person: Person
+    rank: int | None
+    marks: Decimal | None
+    explanation: str
 
 
 def write_marks(
@@ -50,7 +63,7 @@ def write_marks(
 
 def _rows(
     grading: Grading, played: Sequence[TeamMarks], download: Download, unusable: Mapping[str, str]
-) -> Iterator[Row]:
+) -> Rows[_Result]:
     teams = {team.name: team for team in download.teams if not team.baseline}
     zero = Decimal("0.00") if reason_for_zero(grading) else None
     found = [(teams.pop(one.entry.team.known_as), one) for one in played]
@@ -61,15 +74,19 @@ def _rows(
         *((one, None, zero, one.reason) for one in download.skipped if one.people is not None),
     ]
     public = {team.known_as: team.name for team in Team.objects.all()}
-    for team, rank, value, explanation in entries:
-        for person in team.people or [Person()]:
-            yield {
-                "team": team.name,
-                **asdict(person),
-                "marks": value,
-                "out_of": plain(grading.most),
-                "rank": rank,
-                "late": team.late if isinstance(team, FoundTeam) else None,
-                "explanation": explanation,
-                "public_name": public.get(team.name, ""),
-            }
+    columns: Columns[_Result] = {
+        "team": lambda one: one.team.name,
+        **{field.name: attrgetter(f"person.{field.name}") for field in fields(Person)},
+        "marks": lambda one: one.marks,
+        "out_of": lambda _: plain(grading.most),
+        "rank": lambda one: one.rank,
+        "late": lambda one: one.team.late if isinstance(one.team, FoundTeam) else None,
+        "explanation": lambda one: one.explanation,
+        "public_name": lambda one: public.get(one.team.name, ""),
+    }
+    results = [
+        _Result(team, person, rank, value, explanation)
+        for team, rank, value, explanation in entries
+        for person in team.people or [Person()]
+    ]
+    return Rows(columns, results)

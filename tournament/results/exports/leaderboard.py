@@ -3,31 +3,28 @@
 from __future__ import annotations
 
 from tournament.domain.courses.models import AnyCourse
-from tournament.results.exports.tables import Row, tally_columns
+from tournament.results.exports.rows import Columns, Rows, columns_of_part
+from tournament.results.exports.tables import tally_columns
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 
+LEADERBOARD_COLUMNS: Columns[LeaderboardLine] = {
+    "rank": lambda line: line.rank or None,
+    "team": lambda line: line.team.name,
+    "version": lambda line: line.rating and line.rating.version,
+    "rated_version": lambda line: line.rating and line.rating.rated_version,
+    "rating": lambda line: line.rating and line.rating.points,
+    "margin": lambda line: line.rating.margin if line.rating and line.is_rated else None,
+    "rated_matches": lambda line: line.rating.matches if line.rating else 0,
+    "likely_best": lambda line: line.likely_ranks and line.likely_ranks[0],
+    "likely_worst": lambda line: line.likely_ranks and line.likely_ranks[1],
+    "tier": lambda line: line.tier,
+    "movement": lambda line: line.movement if len(line.trend) > 1 else None,
+    "tournaments": lambda line: line.tournaments,
+    "points_per_job": lambda line: round(line.tally.average, 2),
+    **columns_of_part(tally_columns(), lambda line: line.tally),
+    "baseline": lambda line: line.team.is_baseline,
+}
 
-def leaderboard_rows(course: AnyCourse) -> list[Row]:
-    return [leaderboard_row(line) for line in leaderboard(course=course)]
 
-
-def leaderboard_row(line: LeaderboardLine) -> Row:
-    rating = line.rating
-    best, worst = line.likely_ranks or (None, None)
-    return {
-        "rank": line.rank or None,
-        "team": line.team.name,
-        "version": rating and rating.version,
-        "rated_version": rating and rating.rated_version,
-        "rating": rating and rating.points,
-        "margin": rating.margin if rating and line.is_rated else None,
-        "rated_matches": rating.matches if rating else 0,
-        "likely_best": best,
-        "likely_worst": worst,
-        "tier": line.tier,
-        "movement": line.movement if len(line.trend) > 1 else None,
-        "tournaments": line.tournaments,
-        "points_per_job": round(line.tally.average, 2),
-        **tally_columns(line.tally),
-        "baseline": line.team.is_baseline,
-    }
+def leaderboard_rows(course: AnyCourse) -> Rows[LeaderboardLine]:
+    return Rows(LEADERBOARD_COLUMNS, leaderboard(course=course))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import NamedTuple
 
 from django.utils import timezone
 
@@ -12,12 +12,48 @@ from tournament.domain.agents.models import Membership
 from tournament.domain.agents.selectors import ready_agents
 from tournament.domain.courses.models import TEACHING, AnyCourse, CourseRole, Enrolment
 from tournament.domain.tournaments.models import Participant, Tournament
-from tournament.results.standings.selectors import standings
+from tournament.results.exports.rows import Columns, Rows, columns_of_part
+from tournament.results.standings.selectors import StandingsLine, standings
 
-Row = dict[str, Any]
+
+class Member(NamedTuple):
+    """A person with their place in a team. `version` is the number of that team's submission.
+
+    `part` is their current `Membership`, their `Participant` in a tournament, or None.
+    """
+
+    person: Enrolment
+    part: Membership | Participant | None = None
+    version: int | None = None
 
 
-def course_rows(course: AnyCourse) -> list[Row]:
+class RankedMember(NamedTuple):
+    line: StandingsLine
+    member: Member
+
+
+_MEMBER_COLUMNS: Columns[Member] = {
+    "user": lambda one: "" if one.person.user.is_placeholder else one.person.user.username,
+    "full_name": lambda one: one.person.full_name,
+    "email": lambda one: one.person.address,
+    "role": lambda one: (
+        CourseRole.INSTRUCTOR.value if one.person.role in TEACHING else str(one.person.role)
+    ),
+    "team": lambda one: one.part.team.name if one.part else "",
+    "lead": lambda one: one.part.is_lead if one.part else None,
+    "joined": lambda one: timezone.localdate(one.part.joined_at).isoformat() if one.part else "",
+    "version": lambda one: one.version,
+    "login": lambda one: one.person.login,
+    "number": lambda one: one.person.number,
+}
+_RANKED_COLUMNS: Columns[RankedMember] = {
+    "rank": lambda one: one.line.rank,
+    "points": lambda one: to_plain(one.line.points),
+    **columns_of_part(_MEMBER_COLUMNS, lambda one: one.member),
+}
+
+
+def course_rows(course: AnyCourse) -> Rows[Member]:
     """Return a row for each person in a course, ordered by team, with the team's active submission.
 
     People without a team come last.
@@ -29,11 +65,11 @@ def course_rows(course: AnyCourse) -> list[Row]:
     rest = {one.user_id: one for one in people.order_by("user__username")}
     members = Membership.objects.filter(course=course).select_related("team")
     in_teams = [
-        _person_row(rest.pop(one.user_id), one, versions.get(one.team_id))
+        Member(rest.pop(one.user_id), one, versions.get(one.team_id))
         for one in members.order_by("team__name_key", "joined_at", "pk")
         if one.user_id in rest
     ]
-    return in_teams + [_person_row(one, None, None) for one in rest.values()]
+    return Rows(_MEMBER_COLUMNS, [*in_teams, *map(Member, rest.values())])
 
 
 def participants(tournament: Tournament) -> dict[int, list[Participant]]:
@@ -54,38 +90,13 @@ def enrolled(tournament: Tournament) -> dict[int, Enrolment]:
     return {one.user_id: one for one in found}
 
 
-def tournament_rows(tournament: Tournament) -> list[Row]:
+def tournament_rows(tournament: Tournament) -> Rows[RankedMember]:
     """Return a row for each participant with the team's rank and points, best team first."""
     people, known = participants(tournament), enrolled(tournament)
-    return [
-        {
-            "rank": line.rank,
-            "points": to_plain(line.points),
-            **_person_row(
-                known.get(one.user_id) or Enrolment(user=one.user), one, line.entry.agent.version
-            ),
-        }
+    members = [
+        RankedMember(line, Member(person, one, line.entry.agent.version))
         for line in standings(tournament)
         for one in people.get(line.entry.pk, [])
+        for person in [known.get(one.user_id) or Enrolment(user=one.user)]
     ]
-
-
-def _person_row(
-    person: Enrolment, part: Membership | Participant | None, version: int | None
-) -> Row:
-    """Return one person's export row. `version` is the number of their team's submission.
-
-    `part` is their current `Membership`, their `Participant` in a tournament, or None.
-    """
-    return {
-        "user": "" if person.user.is_placeholder else person.user.username,
-        "full_name": person.full_name,
-        "email": person.address,
-        "role": CourseRole.INSTRUCTOR.value if person.role in TEACHING else str(person.role),
-        "team": part.team.name if part else "",
-        "lead": part.is_lead if part else None,
-        "joined": timezone.localdate(part.joined_at).isoformat() if part else "",
-        "version": version,
-        "login": person.login,
-        "number": person.number,
-    }
+    return Rows(_RANKED_COLUMNS, members)

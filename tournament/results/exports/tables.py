@@ -6,8 +6,9 @@ import csv
 import io
 import json
 from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from itertools import chain
-from typing import Any, BinaryIO
+from typing import Any, BinaryIO, NamedTuple
 
 from django.db.models import F, QuerySet
 
@@ -21,6 +22,7 @@ from tournament.domain.tournaments.settings_table import SCORING
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
+from tournament.results.exports.rows import Columns, Row, Rows, columns_of_part
 from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
 from tournament.results.standings.knockout import Knockout
@@ -28,101 +30,150 @@ from tournament.results.standings.points import Tally
 from tournament.results.standings.scoring import BY_PAIRINGS, Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
 
-Row = dict[str, Any]
 BATCH_SIZE = 500  # Jobs per query.
 
 # Spreadsheets evaluate a cell that starts with one of these characters as a formula.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
-def tally_columns(tally: Tally, scoring: Scoring = BY_PAIRINGS) -> Row:
+def tally_columns(scoring: Scoring = BY_PAIRINGS) -> Columns[Tally]:
     return {
-        "points": to_plain(scoring.points(tally)),
-        "jobs": tally.jobs,
-        "won": tally.won,
-        "drawn": tally.drawn,
-        "lost": tally.lost,
-        "void": tally.void,
-        "matches_won": tally.matches_won,
-        "matches_lost": tally.matches_lost,
-        "score_difference": tally.score,
+        "points": lambda tally: to_plain(scoring.points(tally)),
+        "jobs": lambda tally: tally.jobs,
+        "won": lambda tally: tally.won,
+        "drawn": lambda tally: tally.drawn,
+        "lost": lambda tally: tally.lost,
+        "void": lambda tally: tally.void,
+        "matches_won": lambda tally: tally.matches_won,
+        "matches_lost": lambda tally: tally.matches_lost,
+        "score_difference": lambda tally: tally.score,
     }
 
 
-def standings_rows(tournament: Tournament) -> list[Row]:
-    return [standings_row(line) for line in standings(tournament)]
+def standings_rows(tournament: Tournament) -> Rows[StandingsLine]:
+    return Rows(standings_columns(Scoring.of(tournament)), standings(tournament))
 
 
-def standings_row(line: StandingsLine) -> Row:
-    row: Row = {
-        "rank": line.rank or None,
-        "team": line.entry.team.name,
-        "version": line.entry.agent.version,
-        "state": line.entry.state,
-        **tally_columns(line.tally, line.scoring),
-        "faults": line.faults,
-        "baseline": line.entry.team.is_baseline,
+def standings_columns(scoring: Scoring) -> Columns[StandingsLine]:
+    by_matches: Columns[StandingsLine] = {
+        "matches": lambda line: line.record.played,
+        "matches_drawn": lambda line: line.record.drawn,
     }
-    if not line.scoring.counts_pairings:
-        row |= {"matches": line.record.played, "matches_drawn": line.record.drawn}
-    return row
+    return {
+        "rank": lambda line: line.rank or None,
+        "team": lambda line: line.entry.team.name,
+        "version": lambda line: line.entry.agent.version,
+        "state": lambda line: line.entry.state,
+        **columns_of_part(tally_columns(scoring), lambda line: line.tally),
+        "faults": lambda line: line.faults,
+        "baseline": lambda line: line.entry.team.is_baseline,
+        **({} if scoring.counts_pairings else by_matches),
+    }
 
 
-def bracket_rows(tournament: Tournament) -> list[Row]:
+def bracket_rows(tournament: Tournament) -> Rows[Pairing]:
     knockout = Knockout.of(tournament)
-    return [bracket_row(knockout, pairing) for pairing in knockout.bracket.pairings]
+    return Rows(bracket_columns(knockout), knockout.bracket.pairings)
 
 
-def bracket_row(knockout: Knockout, pairing: Pairing) -> Row:
-    """Return a knockout pairing's export row, with None for an undecided team or a bye."""
-    row: Row = {"round": pairing.round, "position": pairing.position + 1, "stage": pairing.stage}
-    for side, seed in zip(("upper", "lower"), pairing.teams, strict=True):
+def bracket_columns(knockout: Knockout) -> Columns[Pairing]:
+    """Return the columns of a knockout's pairings, with None for an undecided team or a bye."""
+
+    def team(seed: int | None) -> str | None:
         entry = knockout.entry(seed)
-        row[side], row[f"{side}_seed"] = entry and entry.team.name, seed or None
-        row[f"{side}_wins"] = pairing.wins.get(seed or 0)
-    winner = knockout.entry(pairing.winner)
-    job, tie_break_job, *_ = [*(played.job for played in pairing.played), None, None]
-    return row | {
-        "winner": winner and winner.team.name,
-        "decided_by": pairing.decided_by and str(pairing.decided_by),
-        "job": job,
-        "tie_break_job": tie_break_job,
+        return entry.team.name if entry else None
+
+    def side(name: str, index: int) -> Columns[Pairing]:
+        return {
+            name: lambda one: team(one.teams[index]),
+            f"{name}_seed": lambda one: one.teams[index] or None,
+            f"{name}_wins": lambda one: one.wins.get(one.teams[index] or 0),
+        }
+
+    return {
+        "round": lambda one: one.round,
+        "position": lambda one: one.position + 1,
+        "stage": lambda one: one.stage,
+        **side("upper", 0),
+        **side("lower", 1),
+        "winner": lambda one: team(one.winner),
+        "decided_by": lambda one: one.decided_by and str(one.decided_by),
+        "job": lambda one: one.played[0].job if one.played else None,
+        "tie_break_job": lambda one: one.played[1].job if len(one.played) > 1 else None,
     }
 
 
-def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
-    """Yield an export row for each visible job. Reasons and replaced versions are `for_staff`."""
+def jobs_rows(tournament: Tournament, *, for_staff: bool = False) -> Rows[Job]:
+    """Return a row for each visible job. Reasons and replaced versions are `for_staff`."""
     entries = _entries(tournament)
+    columns: Columns[Job] = {
+        "job": lambda job: job.pk,
+        "key": lambda job: job.key,
+        "round": lambda job: job.round,
+        "first": lambda job: entries[job.first_id].team.name,
+        "second": lambda job: entries[job.second_id].team.name,
+        "state": lambda job: job.state,
+        "outcome": lambda job: job.outcome,
+        "first_wins": lambda job: job.first_wins,
+        "second_wins": lambda job: job.second_wins,
+        "score": lambda job: job.score,
+        "counts": lambda job: (
+            entries[job.first_id].is_active
+            and entries[job.second_id].is_active
+            and not job.annulled
+        ),
+        "seconds": lambda job: None if job.seconds is None else round(job.seconds, 3),
+        "reason": lambda job: _reason(job.annulled, for_staff) or job.reason,
+        "one_sided": lambda job: job.one_sided,
+        "first_replaced": lambda job: vars(job)["first_version"] if for_staff else None,
+        "second_replaced": lambda job: vars(job)["second_version"] if for_staff else None,
+        "counts_for_first": lambda job: job.counts_for_first,
+        "counts_for_second": lambda job: job.counts_for_second,
+    }
     jobs = Job.objects.filter(visible_jobs_of(tournament)).defer("spec", "former", "hosts")
     jobs = jobs.annotate(
         first_version=F("first_replaced__agent__version"),
         second_version=F("second_replaced__agent__version"),
     )
-    for job in chain.from_iterable(_batches(jobs)):
-        first, second = entries[job.first_id], entries[job.second_id]
-        yield {
-            "job": job.pk,
-            "key": job.key,
-            "round": job.round,
-            "first": first.team.name,
-            "second": second.team.name,
-            "state": job.state,
-            "outcome": job.outcome,
-            "first_wins": job.first_wins,
-            "second_wins": job.second_wins,
-            "score": job.score,
-            "counts": first.is_active and second.is_active and not job.annulled,
-            "seconds": None if job.seconds is None else round(job.seconds, 3),
-            "reason": _reason(job.annulled, for_staff) or job.reason,
-            "one_sided": job.one_sided,
-            "first_replaced": vars(job)["first_version"] if for_staff else None,
-            "second_replaced": vars(job)["second_version"] if for_staff else None,
-            "counts_for_first": job.counts_for_first,
-            "counts_for_second": job.counts_for_second,
-        }
+    return Rows(columns, chain.from_iterable(_batches(jobs)))
 
 
-def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator[Row]:
+class ExportedMatch(NamedTuple):
+    """A match with the related data that its row needs, loaded a batch of jobs at a time."""
+
+    match: Match
+    red: Entry
+    blue: Entry
+    faults: list[str]
+
+
+def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Rows[ExportedMatch]:
+    columns: Columns[ExportedMatch] = {
+        "job": lambda one: one.match.job_id,
+        "number": lambda one: one.match.number,
+        "red": lambda one: one.red.team.name,
+        "blue": lambda one: one.blue.team.name,
+        "layout": lambda one: one.match.layout_name,
+        "winner": lambda one: one.match.winner,
+        "score": lambda one: one.match.score,
+        "end": lambda one: one.match.end,
+        "moves": lambda one: one.match.moves,
+        "faults": lambda one: "; ".join(one.faults),
+        "digest": lambda one: one.match.digest,
+        "evidence_digest": lambda one: one.match.evidence_digest,
+        **{
+            f"{side}_fuel{suffix}": partial(_fuel, side, key)
+            for side in ("red", "blue")
+            for suffix, key in _FUEL_KEYS_BY_SUFFIX.items()
+        },
+        "replay": lambda one: one.match.replay_sha256 or one.match.pruned_replay_digest,
+        "ruling": lambda one: one.match.ruling,
+        "reason": lambda one: _reason(one.match.reason, for_staff),
+    }
+    return Rows(columns, _exported_matches(tournament))
+
+
+def _exported_matches(tournament: Tournament) -> Iterator[ExportedMatch]:
     entries = _entries(tournament)
     done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE).only(
         "first", "second"
@@ -130,27 +181,9 @@ def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Iterator
     for jobs in _batches(done):
         sides = {job.pk: (entries[job.first_id], entries[job.second_id]) for job in jobs}
         faults = _faults(sides)
-        matches = Match.objects.filter(job__in=sides).order_by("job_id", "number")
-        for match in matches:
+        for match in Match.objects.filter(job__in=sides).order_by("job_id", "number"):
             red, blue = match.by_side(*sides[match.job_id]).values()
-            yield {
-                "job": match.job_id,
-                "number": match.number,
-                "red": red.team.name,
-                "blue": blue.team.name,
-                "layout": match.layout_name,
-                "winner": match.winner,
-                "score": match.score,
-                "end": match.end,
-                "moves": match.moves,
-                "faults": "; ".join(faults.get(match.pk, ())),
-                "digest": match.digest,
-                "evidence_digest": match.evidence_digest,
-                **_fuel(match),
-                "replay": match.replay_sha256 or match.pruned_replay_digest,
-                "ruling": match.ruling,
-                "reason": _reason(match.reason, for_staff),
-            }
+            yield ExportedMatch(match, red, blue, faults.get(match.pk, []))
 
 
 def _reason(text: str, for_staff: bool) -> str:
@@ -181,18 +214,13 @@ def _batches(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
         yield batch
 
 
-def _fuel(match: Match) -> Row:
-    """Return the export columns for each team's fuel, which are None if it was not counted."""
-    fuel = match.fuel or {"red": {}, "blue": {}}
-    return {
-        f"{side}_fuel{suffix}": fuel[side].get(name)
-        for side in ("red", "blue")
-        for suffix, name in FUEL_COLUMNS.items()
-    }
+def _fuel(side: str, key: str, one: ExportedMatch) -> int | None:
+    """Return one of a team's fuel counts, or None if fuel was not counted."""
+    return one.match.fuel[side].get(key) if one.match.fuel else None
 
 
-FUEL_COLUMNS = {"": "total", "_largest": "largest", "_largest_move": "largest_move"}
-TABLES: dict[str, Callable[[Tournament], Iterable[Row]]] = {
+_FUEL_KEYS_BY_SUFFIX = {"": "total", "_largest": "largest", "_largest_move": "largest_move"}
+TABLES: dict[str, Callable[[Tournament], Rows[Any]]] = {
     "standings": standings_rows,
     "bracket": bracket_rows,
     "jobs": jobs_rows,
@@ -230,27 +258,25 @@ def write_course_people(form: str, course: AnyCourse) -> BinaryIO:
     return write_rows("teams", lambda: people.course_rows(course), form)
 
 
-def write_rows(name: str, rows: Callable[[], Iterable[Row]], form: str) -> BinaryIO:
+def write_rows(name: str, rows: Callable[[], Rows[Any]], form: str) -> BinaryIO:
     return build_temp_file(lambda file: write_spreadsheet(file, name, rows(), form))
 
 
-def write_spreadsheet(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
+def write_spreadsheet(file: BinaryIO, name: str, rows: Rows[Any], form: str) -> None:
     if form == "xlsx":
         write_workbook(file, name, rows)
     else:
         file.writelines(chunk.encode() for chunk in as_csv(rows))
 
 
-def as_csv(rows: Iterable[Row]) -> Iterator[str]:
+def as_csv(rows: Rows[Any]) -> Iterator[str]:
     """Yield the rows as CSV text with a header line, escaping cells that look like formulas."""
     # Without a byte-order mark, spreadsheets assume the locale's legacy encoding.
     yield "\ufeff"
     line = io.StringIO()
     writer = csv.writer(line, lineterminator="\r\n")
-    for number, row in enumerate(rows):
-        if not number:
-            writer.writerow(_cells(row))
-        writer.writerow(_cells(row.values()))
+    for values in chain([rows.header], (row.values() for row in rows)):
+        writer.writerow(_cells(values))
         yield line.getvalue()
         line.seek(0)
         line.truncate()

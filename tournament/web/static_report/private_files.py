@@ -16,14 +16,16 @@ from tournament.core.files import store
 from tournament.core.plurals import counted
 from tournament.core.sanitize import plain_text
 from tournament.domain.agents.file_names import file_name
-from tournament.domain.agents.models import Agent, Check
+from tournament.domain.agents.models import Agent, Check, Team
 from tournament.domain.agents.states import AgentState
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.rulings import result_for
+from tournament.results.exports.rows import Columns, Rows
 from tournament.results.exports.tables import as_csv
 from tournament.results.fault_groups import LoggedFault, cause_of_row, group_by_cause
 from tournament.results.forfeits import MAX_ERRORS_SHOWN, for_display, logged_fault
+from tournament.results.standings.selectors import StandingsLine
 from tournament.results.timeout_locations import log_with_location, timeout_location
 from tournament.web.common.failure_card import fault_title
 from tournament.web.static_report.contents import (
@@ -45,6 +47,22 @@ from tournament.web.tournaments.views.job import verdict_of
 INDEX = "teams.csv"
 _LIBRARY = "library.zip"
 _STYLE_SHEET = "assets/style.css"
+
+
+class _IndexEntry(NamedTuple):
+    team: Team
+    state: str
+    line: StandingsLine | None
+
+
+_INDEX_COLUMNS: Columns[_IndexEntry] = {
+    "team": lambda one: one.team.known_as,
+    "folder": lambda one: private_stem(one.team),
+    "state": lambda one: one.state,
+    "rank": lambda one: (one.line and one.line.rank) or None,
+    "baseline": lambda one: one.team.is_baseline,
+    "public_name": lambda one: one.team.name,
+}
 
 
 def write_private_files(
@@ -98,17 +116,8 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
             context["errors"] = match_errors(contents, line.entry)
         for path, file in (logs | _team_files(context, own, checks, library)).items():
             files[f"{private_stem(team)}/{path}"] = file
-        index.append(
-            {
-                "team": team.known_as,
-                "folder": private_stem(team),
-                "state": line.entry.state if line else own[0].state,
-                "rank": (line and line.rank) or None,
-                "baseline": team.is_baseline,
-                "public_name": team.name,
-            }
-        )
-    files[INDEX] = OutputFile.of("".join(as_csv(index)).encode())
+        index.append(_IndexEntry(team, line.entry.state if line else own[0].state, line))
+    files[INDEX] = OutputFile.of("".join(as_csv(Rows(_INDEX_COLUMNS, index))).encode())
     return files
 
 

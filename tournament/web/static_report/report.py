@@ -6,7 +6,7 @@ import io
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
-from typing import BinaryIO
+from typing import Any, BinaryIO
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile, ZipInfo
 
 from django.utils import timezone
@@ -14,6 +14,7 @@ from django.utils import timezone
 from tournament.core.database.transactions import snapshot
 from tournament.domain.tournaments.models import Tournament
 from tournament.results.exports import tables
+from tournament.results.exports.rows import Rows
 from tournament.web.static_report.contents import load_contents
 from tournament.web.static_report.folder import (
     REPORT,
@@ -76,19 +77,20 @@ def _report_files(tournament: Tournament, previous_ranks: Mapping[int, int] | No
 def _exports(tournament: Tournament) -> Files:
     files = {}
     for table in exported_tables(tournament):
-        rows = list(tables.TABLES[table](tournament))
-        for row in rows:
-            if "reason" in row:  # Free text may name people or quote an error.
-                row["reason"] = ""
+        whole = tables.TABLES[table](tournament)
+        columns = dict(whole.columns)
+        if "reason" in columns:  # Free text may name people or quote an error.
+            columns["reason"] = lambda _: ""
+        rows = Rows(columns, list(whole.items))
         as_json = "".join(tables.as_json(tournament, table, rows))
         files[f"{table}.json"] = document = OutputFile.of(as_json.encode())
         for form in ("csv", "xlsx"):
             build = partial(_spreadsheet, table, rows, form)
-            files[f"{table}.{form}"] = OutputFile(key_of(document.key, form), build)
+            files[f"{table}.{form}"] = OutputFile(key_of(document.key, rows.header, form), build)
     return files
 
 
-def _spreadsheet(table: str, rows: list[tables.Row], form: str) -> bytes:
+def _spreadsheet(table: str, rows: Rows[Any], form: str) -> bytes:
     file = io.BytesIO()
     tables.write_spreadsheet(file, table, rows, form)
     return file.getvalue()

@@ -120,9 +120,9 @@ def test_a_comment_goes_with_its_value_and_stays_in_the_log(staff, cup, eve, cou
 def test_a_teams_comment_is_not_sent_with_a_students_own_value(staff, cup, eve, rivals):
     override(staff, cup, rivals[1], 0, comment="Copied")
     override(staff, cup, eve, 5, "adjust")
-    assert "Copied" in export_rows(cup)[1]["reason"]
+    assert "Copied" in list(export_rows(cup))[1]["reason"]
     type_into(staff, cup, eve, "70")
-    assert "Copied" not in export_rows(cup)[1]["reason"]
+    assert "Copied" not in list(export_rows(cup))[1]["reason"]
 
 
 def test_an_excuse_rescales_the_total_and_reaches_the_student_when_released(

@@ -13,6 +13,7 @@ from tournament.classroom.grades.models import Grading, Override
 from tournament.classroom.grades.platform_export.export import grading_source
 from tournament.domain.courses.models import Enrolment
 from tournament.results.exports import tables
+from tournament.results.exports.rows import Rows
 
 BOOK = "/instructor/gradebook/"
 ADD = f"{BOOK}columns/new/"
@@ -93,7 +94,7 @@ def test_tables_are_read_as_people_write_them(staff, course, text):
 
 
 def test_a_workbook_is_imported_and_every_guess_is_reported(staff):
-    rows = [{"Name": "Eve Early", "Sum": 40 / 3}]
+    rows = Rows({"Name": str, "Sum": lambda _: 40 / 3}, ["Eve Early"])
     with tables.write_rows("marks", lambda: rows, "xlsx") as workbook:
         page = submit(staff, file=workbook.read(), marks_column=1)
     assert marks() == {"eve": 13.33}

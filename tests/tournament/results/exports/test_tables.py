@@ -32,6 +32,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import TournamentState
 from tournament.results.exports import tables
+from tournament.results.exports.rows import Rows
 from tournament.results.exports.tables import as_csv, escape_formula
 
 pytestmark = pytest.mark.database
@@ -53,14 +54,10 @@ def test_escaping_leaves_no_formula_and_changes_nothing_else(text):
 
 @given(st.lists(st.text(st.characters(exclude_categories=["Cs"])), min_size=1, max_size=4))
 def test_any_text_round_trips_through_csv(names):
-    text = "".join(as_csv([{"team": name, "score": -3} for name in names])).removeprefix("\ufeff")
+    text = "".join(as_csv(Rows({"team": str, "score": lambda _: -3}, names))).removeprefix("\ufeff")
     rows = list(csv.DictReader(io.StringIO(text, newline="")))
     assert [row["team"] for row in rows] == [escape_formula(name) for name in names]
     assert {row["score"] for row in rows} == {"-3"}
-
-
-def test_an_empty_table_is_an_empty_file():
-    assert "".join(as_csv([])) == "\ufeff"
 
 
 def fetch(client, tournament, table, form):
@@ -126,6 +123,34 @@ def test_a_workbook_contains_the_same_rows_with_typed_numbers(table, anonymous):
     wanted = [["" if cell is None else cell for cell in row.values()] for row in rows]
     assert "=1+1 <b>& Žoë" in {cell for row in found for cell in row}
     assert found == json.loads(json.dumps(wanted).replace("\\u0001", ""))
+
+
+def csv_lines(content):
+    return list(csv.reader(io.StringIO(content.decode("utf-8-sig"), newline="")))
+
+
+@pytest.mark.django_db
+def test_a_table_without_rows_has_the_header_of_a_full_one(client_of, ada):
+    staff = client_of(ada)
+    full, empty = make_played_tournament(2), make_tournament("New", state=TournamentState.RUNNING)
+    for table in tables.TABLES:
+        header = csv_lines(fetch(staff, full, table, "csv"))[0]
+        assert csv_lines(fetch(staff, empty, table, "csv")) == [header], table
+        assert cells(fetch(staff, empty, table, "xlsx")) == [header], table
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("path", "column"),
+    [
+        ("/leaderboard.csv", "rating"),
+        ("/instructor/people/invitations.csv", "link"),
+        ("/instructor/gradebook.csv", "full_name"),
+    ],
+)
+def test_an_export_of_an_empty_course_has_its_header(path, column, client_of, ada):
+    (header,) = csv_lines(client_of(ada).get(path, follow=True).getvalue())
+    assert column in header
 
 
 @pytest.mark.django_db

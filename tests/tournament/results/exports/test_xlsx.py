@@ -8,6 +8,7 @@ import io
 import pytest
 from xlsxwriter.packager import Packager
 
+from tournament.results.exports.rows import Rows
 from tournament.results.exports.xlsx import write_workbook
 
 
@@ -18,4 +19,4 @@ def test_a_full_disk_is_reported_as_an_os_error(monkeypatch):
 
     monkeypatch.setattr(Packager, "_create_package", fail)
     with pytest.raises(OSError, match="No space left"):
-        write_workbook(io.BytesIO(), "standings", [{"team": "Owls"}])
+        write_workbook(io.BytesIO(), "standings", Rows({"team": str}, ["Owls"]))

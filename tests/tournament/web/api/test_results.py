@@ -148,7 +148,7 @@ def test_the_ratings_equal_the_leaderboards_export(course, rivals, anonymous):
     play_to_completion()
     for is_rated in (False, True):
         items = anonymous.get(f"{API}/courses/{course.slug}/ratings").json()["items"]
-        rows = leaderboard_rows(course)
+        rows = list(leaderboard_rows(course))
         assert as_exported(items, rows) == rows
         assert [item["rating"] is not None for item in items] == [is_rated] * 3
         update_ratings()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any
+from functools import partial
 
 from tournament.classroom.grades import calculated, disqualifications
 from tournament.classroom.grades.models import Grade, Grading
@@ -17,8 +17,10 @@ from tournament.core.obstacles import Obstacle
 from tournament.core.plurals import counted, listed
 from tournament.domain.agents.enrolled_people import borrowed_addresses
 from tournament.domain.courses.models import Course, Enrolment
+from tournament.results.exports.rows import Columns as ExportColumns
+from tournament.results.exports.rows import Rows
 
-from .cells import Cell, Columns
+from .cells import Columns
 from .table import Gradebook, Row, rows_of, students
 from .totals import Total, share_of
 from .weights import unanswered
@@ -28,8 +30,8 @@ _NAMES_LISTED = 10
 CURRENT, RELEASED = "current", "released"
 
 
-def table_rows(course: Course, grades: str = CURRENT) -> Iterator[dict[str, Any]]:
-    """Yield a row for each student, including those who left the course with a grade.
+def table_rows(course: Course, grades: str = CURRENT) -> Rows[Row]:
+    """Return a row for each student, including those who left the course with a grade.
 
     See `load_gradebook` for `grades`.
 
@@ -39,25 +41,27 @@ def table_rows(course: Course, grades: str = CURRENT) -> Iterator[dict[str, Any]
     book, rows = load_gradebook(course, grades)
     headings, stale = _headings(book.gradings), [] if grades == RELEASED else _stale_gradings(book)
     borrowed = borrowed_addresses(course)
-    for row in rows:
-        person, total = row.person, row.total
-        values = {heading: _exported(row.cells.get(pk)) for pk, heading in headings.items()}
-        totals: dict[str, float | None] = {}
-        if total is not None:
-            totals["total"] = float(total.value) if total.is_complete else None
-            totals["total_out_of"] = float(total.most)
-        yield {
-            "full_name": str(person),
-            "email": "" if person.pk in borrowed else person.address,
-            "login": person.login,
-            "number": person.number,
-            "team": row.team,
-            **values,
-            **totals,
-            "notes": " ".join(_notes(book, row, stale, grades)),
-            "provisional": ", ".join(one.name for one in _provisional(book, row)),
-            "sanctions": disqualifications.describe(book.disqualified.get(person.pk, [])),
-        }
+    totals: ExportColumns[Row] = {
+        "total": lambda row: (
+            float(row.total.value) if row.total and row.total.is_complete else None
+        ),
+        "total_out_of": lambda row: float(row.total.most) if row.total else None,
+    }
+    columns: ExportColumns[Row] = {
+        "full_name": lambda row: str(row.person),
+        "email": lambda row: "" if row.person.pk in borrowed else row.person.address,
+        "login": lambda row: row.person.login,
+        "number": lambda row: row.person.number,
+        "team": lambda row: row.team,
+        **{heading: partial(_exported, pk) for pk, heading in headings.items()},
+        **({} if book.total_obstacle else totals),
+        "notes": lambda row: " ".join(_notes(book, row, stale, grades)),
+        "provisional": lambda row: ", ".join(one.name for one in _provisional(book, row)),
+        "sanctions": lambda row: disqualifications.describe(
+            book.disqualified.get(row.person.pk, [])
+        ),
+    }
+    return Rows(columns, rows)
 
 
 def table_obstacles(course: Course, grades: str) -> list[Obstacle]:
@@ -117,7 +121,8 @@ def _provisional(book: Gradebook, row: Row) -> list[Grading]:
     return [one for one, cell in cells if cell and cell.is_provisional]
 
 
-def _exported(cell: Cell | None) -> float | str | None:
+def _exported(grading: int, row: Row) -> float | str | None:
+    cell = row.cells.get(grading)
     if cell is None:
         return None
     return EXCUSED if cell.is_excused else float(cell.value)

@@ -15,8 +15,9 @@ from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
 from tournament.domain.tournaments.states import EntryState
-from tournament.results.exports.leaderboard import leaderboard_row
-from tournament.results.exports.tables import Row, bracket_row, standings_row, tally_columns
+from tournament.results.exports.leaderboard import LEADERBOARD_COLUMNS
+from tournament.results.exports.rows import Row, row_of
+from tournament.results.exports.tables import bracket_columns, standings_columns, tally_columns
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.caching import cached_while_live
@@ -167,8 +168,9 @@ def get_bracket(request: HttpRequest, slug: str, query: Query[PageQuery]) -> dic
     While results are hidden from you, it has only those that the projector view has shown.
     """
     knockout = Knockout.of(get_tournament(request, slug), with_revealed=True)
+    columns = bracket_columns(knockout)
     rows = [
-        bracket_row(knockout, pairing)
+        row_of(columns, pairing)
         | {
             name: (entry := knockout.entry(seed)) and entry.team
             for name, seed in zip(_TEAM_KEYS, (*pairing.teams, pairing.winner), strict=True)
@@ -201,11 +203,11 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
     stages = defaultdict(list)
     for name, table in stage_tables(tournament, lines).items():
         for position, line in enumerate(table, start=1):
-            totals = _renamed(tally_columns(line.tally, line.scoring))
+            totals = _renamed(row_of(tally_columns(line.scoring), line.tally))
             stages[line.entry.pk].append({"name": name, "position": position, **totals})
     return [
         {
-            **_renamed(standings_row(line)),
+            **_renamed(row_of(standings_columns(line.scoring), line)),
             "team": {"slug": entry.team.slug, "name": entry.team.name},
             "team_id": entry.team_id,
             "is_late_entry": entry.joined_late and entry.is_active,
@@ -224,7 +226,7 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
 
 
 def _rating_row(line: LeaderboardLine) -> Row:
-    return {**_renamed(leaderboard_row(line)), "team": line.team}
+    return {**_renamed(row_of(LEADERBOARD_COLUMNS, line)), "team": line.team}
 
 
 def _renamed(row: Row) -> Row:
