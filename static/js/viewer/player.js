@@ -36,7 +36,7 @@ export class Player {
     this.onFrame = onFrame;
     this.useUrlHash = useUrlHash;
     this.board = new Board(this.playback);
-    this.announcer = new Announcer(this.playback, this.board.canvas, !isPane);
+    this.announcer = new Announcer(this);
     this.clock = new Clock(this.playback.moves, (frame, elapsed) => this.show(frame, elapsed), () => this.onClockChange());
     this.timeline = new Timeline(this.playback, (move) => this.jump(move));
     this.controls = new Controls(this);
@@ -104,6 +104,12 @@ export class Player {
     this.refresh();
   }
 
+  // Return true if `frame` shows the result instead of the lead. A pane's match may be unfinished, so a pane
+  // shows only a forfeit, which overrules the score.
+  isResultAt(frame) {
+    return frame === this.playback.moves && (!this.isPane || Boolean(this.playback.fault));
+  }
+
   // Return the move given in the page's URL, or null if there is none or this player ignores the URL.
   moveFromUrl() {
     return this.useUrlHash ? moveFromHash() : null;
@@ -165,7 +171,7 @@ export class Player {
     this.shownFrame = frame;
     this.timeline.show(frame);
     this.controls.show(frame);
-    this.summary.show(frame);
+    this.summary.show(frame, this.isResultAt(frame));
     this.divergence?.caption.classList.toggle("viewer-reached", frame >= this.divergence.move);
   }
 

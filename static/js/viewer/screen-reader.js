@@ -10,8 +10,9 @@ const SETTLE_DELAY_MS = 400;
 let boards = 0;
 
 export class Announcer {
-  constructor(playback, canvas, announcesResult) {
-    Object.assign(this, { playback, announcesResult });
+  constructor(player) {
+    const { playback, board: { canvas } } = player;
+    Object.assign(this, { player, playback });
     this.announcedAt = -Infinity;
     boards += 1;
     this.description = element("p", { className: "unseen", id: `viewer-told-${boards}` });
@@ -39,15 +40,17 @@ export class Announcer {
   }
 
   // Return the announcement for a paused match: the events in this frame, and the score if it has changed.
+  // The page around a pane announces the result itself.
   describePaused(frame) {
     const { playback } = this;
     const sentences = playback.moments.filter(([move]) => move === frame).map(([, , , text]) => ` ${text}.`);
-    if (frame === playback.moves && this.announcesResult) sentences.push(` ${formatSentence(playback, playback.end.headline)}.`);
-    else if (playback.score[frame] !== playback.score[this.announcedFrame]) sentences.push(` ${this.describeScore(frame)}`);
+    const hasScoreChanged = playback.score[frame] !== playback.score[this.announcedFrame];
+    if (this.player.isResultAt(frame) ? !this.player.isPane : hasScoreChanged) sentences.push(` ${this.describeScore(frame)}`);
     return `Move ${frame}.${sentences.join("")}`;
   }
 
   describeScore(frame) {
+    if (this.player.isResultAt(frame)) return `${formatSentence(this.playback, this.playback.end.headline)}.`;
     const score = this.playback.score[frame];
     return score ? `${this.playback.team(score > 0 ? "red" : "blue")} leads by ${Math.abs(score)}.` : "The score is tied.";
   }

@@ -3,7 +3,7 @@
 import { analysisTable, findingParagraph } from "./analysis.js";
 import { element, icon } from "./elements.js";
 import { failingEntry } from "./error-card.js";
-import { mark, teamLine } from "./team-line.js";
+import { mark, teamLine, teamName } from "./team-line.js";
 
 const MAX_NAME_LENGTH = 40;
 
@@ -12,6 +12,14 @@ const truncate = (text) => (text.length > MAX_NAME_LENGTH ? `${text.slice(0, MAX
 // Format a sentence from a playback document. The sentence is stored as [side, rest], and starts with the
 // team name of that side.
 export const formatSentence = (playback, [side, rest]) => (side ? truncate(playback.team(side)) : "") + rest;
+
+const leadParts = (score) => (score ? [mark(score > 0 ? "red" : "blue"), `+${Math.abs(score)}`] : ["0"]);
+
+// Return the parts of the result. The name is a separate element, so that only the name is cut short.
+function resultParts(playback) {
+  const [side, rest] = playback.end.headline;
+  return side ? [mark(side), teamName(playback, side), rest] : [rest];
+}
 
 export class Summary {
   constructor(player) {
@@ -55,14 +63,12 @@ export class Summary {
     this.error.replaceChildren(` ${fault.message} `, ...(own ? [element("code", {}, own.split("\n")[0].replace(/ in \S+$/, ""))] : []));
   }
 
-  // A forfeit overrules the score, so the last frame names the winner instead of the leader.
-  show(frame) {
-    const { end, fault, moves, score: scores } = this.playback;
-    const isForfeited = Boolean(fault) && frame === moves, score = isForfeited ? end.score : scores[frame];
-    const text = isForfeited ? end.headline[1].trim() : `+${Math.abs(score)}`;
-    if (score === this.score && text === this.text) return;
-    Object.assign(this, { score, text });
-    this.lead.classList.toggle("viewer-forfeit", isForfeited);
-    this.lead.replaceChildren(...(score ? [mark(score > 0 ? "red" : "blue"), text] : ["0"]));
+  // Show the lead in `frame`, or the result with the winner's name if `isResult` is true.
+  show(frame, isResult) {
+    const shown = isResult ? this.playback.end : this.playback.score[frame];
+    if (shown === this.shown) return;
+    this.shown = shown;
+    this.lead.classList.toggle("viewer-result", isResult);
+    this.lead.replaceChildren(...(isResult ? resultParts(this.playback) : leadParts(shown)));
   }
 }

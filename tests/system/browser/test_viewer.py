@@ -129,6 +129,34 @@ def test_a_forfeit_replaces_the_lead_on_the_board(open_viewer: Open) -> None:
     expect(lead).to_have_text("+2")
 
 
+@pytest.mark.parametrize(
+    ("faults", "winner", "loser"),
+    [([CRASH], "Bob's", "Ada's"), ([], "Ada's", "Bob's")],
+    ids=["forfeit", "points"],
+)
+def test_the_last_frame_names_the_winner(
+    open_viewer: Open, faults: list[Fault], winner: str, loser: str
+) -> None:
+    playback = build_playback(match({0: RAID}, faults))
+    page = open_viewer(page_of(playback), f"#move={playback['moves']}", width=360)
+    lead, board = page.locator(".viewer-lead"), page.get_by_role("img", name="on the layout")
+    expect(lead).to_contain_text(f"{winner} wins")
+    expect(lead).to_be_in_viewport(ratio=1)
+    expect(board).to_have_accessible_description(re.compile(f"{winner} wins"))
+    expect(board).not_to_have_accessible_description(re.compile(f"{loser} leads"))
+
+
+def test_an_unfinished_match_in_a_pane_has_no_winner(open_viewer: Open) -> None:
+    page = open_viewer(page_of(build_playback(match({0: RAID}))), "#move=0")
+    expect_move(page, 0)
+    page.evaluate("""() => {
+        const { player } = document.querySelector("[data-viewer]");
+        player.isPane = true;
+        player.jump(player.playback.moves);
+    }""")
+    expect(page.locator(".viewer-lead")).to_have_text("+2")
+
+
 def test_a_loss_opens_at_its_finding_and_figures_lead_to_their_moves(open_viewer: Open) -> None:
     replay = match({0: RAID + "ENEESWWW", 1: "-" * 20 + "SN" * 5 + "W" + "-" * 90, 3: "NS" * 60})
     playback = build_playback({**replay, "blue": "<b>Bob's</b>"})
