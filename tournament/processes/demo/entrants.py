@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from django.db.models import QuerySet
 
-from pacman_engine.agents import BAD_TEAMS, ROLE_TEAMS, team_names
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pacman_engine.trials.ladder import label
 from tournament.classroom.teams import membership
@@ -13,30 +12,32 @@ from tournament.domain.courses.models import FIRST
 from tournament.pipeline.submissions import uploads
 from tournament.processes.demo import people
 
-DELAYED_FAULT_SOURCE = """\
-\"\"\"The demo's {name}: it behaves until its check is over, so that it forfeits real matches.\"\"\"
+CRASHER = "crasher"
+ENTRANTS = (
+    *("baseline", "capsule_hunter", CRASHER, "courier", "gatekeeper", "greedy"),
+    *("homebound", "marauder", "pathfinder", "sentinels", "tactician"),
+)
+"""Sample teams with different styles. Most have a rival of similar strength, for close matches."""
+MAX_TEAMS = len(ENTRANTS)
+CRASHER_SOURCE = """\
+\"\"\"The demo's crasher: it passes its check, and then forfeits some of its matches.\"\"\"
 
-import {name}
+import random
+
+import crasher
 
 
 def createTeam(firstIndex, secondIndex, isRed):
-    return {name}.createTeam(firstIndex, secondIndex, isRed, {options})
+    return crasher.createTeam(firstIndex, secondIndex, isRed, after=random.randint(45, 200))
 """
-OPTIONS_BY_TEAM = {"sleeper": 'after="45", seconds="1.1"'}
-MAX_TEAMS = len(people.STUDENTS)
-DEFAULT_OPTIONS = 'after="45"'
-"""Options that delay a faulty sample team's failure, so that it passes the test run on upload.
+"""A main module that delays the crash until a move that follows from the match's seed.
 
-An agent's 45th move is move 177 to 180 of the match, and that test plays only 100 moves.
+An agent has 25 moves in the check, and 100 in a match of the demo's default length.
 """
 
 
 def entrant_names(number: int = MAX_TEAMS) -> list[str]:
-    """Return the names of the first `number` sample teams, by default one per demo student.
-
-    The `ROLE_TEAMS` are left out, so that the demo's tournament stays short.
-    """
-    return [name for name in team_names() if name not in ROLE_TEAMS][:number]
+    return list(ENTRANTS[:number])
 
 
 def ensure_entrants(names: list[str]) -> None:
@@ -52,18 +53,11 @@ def ensure_entrants(names: list[str]) -> None:
 
 
 def archive_of(name: str) -> TeamArchive:
-    """Return a sample team's code as an archive that is ready for upload.
-
-    Some sample teams are deliberately faulty. Their archives get a wrapper module that delays the
-    failure, so that they pass the short test match on upload and then forfeit real matches.
-    """
+    """Return a sample team's code as an archive that is ready for upload."""
     archive = find_team(name)
-    if name not in BAD_TEAMS:
+    if name != CRASHER:
         return archive
-    text = DELAYED_FAULT_SOURCE.format(
-        name=name, options=OPTIONS_BY_TEAM.get(name, DEFAULT_OPTIONS)
-    )
-    files = {"myTeam.py": text.encode(), f"{name}.py": archive.files[archive.main]}
+    files = {"myTeam.py": CRASHER_SOURCE.encode(), f"{name}.py": archive.files[archive.main]}
     return TeamArchive(files, "myTeam.py")
 
 
