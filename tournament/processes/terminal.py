@@ -4,20 +4,19 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping
+from dataclasses import replace
 
 from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.tables import format_table
 from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.domain.tournaments.progress import progress
+from tournament.results.standings.columns import TEAM, Display, displayed_columns
 from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
 
 Reading = tuple[float, str]
 """The arguments of a progress bar: the fraction done, from 0 to 1, and a note."""
-
-_HEADINGS = ("rank", "team", "points", "won", "drawn", "lost", "score", "forfeits")
-_TEAM_COLUMN = _HEADINGS.index("team")
 
 
 def progress_bar(label: str) -> Progress:
@@ -68,24 +67,27 @@ def format_standings(
     `previous_ranks` maps team IDs to their ranks in an earlier tournament. If it is given, an extra
     column shows how each rank has changed.
     """
-    lines = standings(tournament)
-    rows = [[_heading(one, tournament) for one in _HEADINGS], *map(_cells, lines)]
+    lines, scoring = standings(tournament), Scoring.of(tournament)
+    columns = displayed_columns(is_brief=True)
+    columns[TEAM.name] = replace(columns[TEAM.name], value=_team_name)
+    rows = [
+        [one.heading_for(scoring).lower() for one in columns.values()],
+        *([_cell(one, line) for one in columns.values()] for line in lines),
+    ]
     if previous_ranks is not None:
         changes = ["change", *(_change(line, previous_ranks) for line in lines)]
         rows = [[*row, change] for row, change in zip(rows, changes, strict=True)]
-    table = format_table(rows, [_TEAM_COLUMN])
+    table = format_table(rows, [list(columns).index(TEAM.name)])
     return "\n".join([f"{tournament.name}, final standings", *table])
 
 
-def _heading(name: str, tournament: Tournament) -> str:
-    return Scoring.of(tournament).heading.lower() if name == "points" else name
+def _team_name(line: StandingsLine) -> str:
+    team = line.entry.team
+    return f"{team.name} (baseline)" if team.is_baseline else team.name_for_staff
 
 
-def _cells(line: StandingsLine) -> list[str]:
-    team, (_, won, drawn, lost, _) = line.entry.team, line.record
-    name = f"{team.name} (baseline)" if team.is_baseline else team.name_for_staff
-    numbers = (line.points_text, won, drawn, lost, f"{line.tally.score:+}", line.faults)
-    return [str(line.rank or "-"), name, *map(str, numbers)]
+def _cell(column: Display[StandingsLine], line: StandingsLine) -> str:
+    return format(column.value(line), "+" if column.is_signed else "")
 
 
 def _change(line: StandingsLine, previous_ranks: Mapping[int, int]) -> str:

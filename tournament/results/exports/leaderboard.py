@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from tournament.domain.courses.models import AnyCourse
-from tournament.results.exports.rows import Columns, Rows, columns_of_part
-from tournament.results.exports.tables import tally_columns
+from tournament.results.exports.rows import Columns, Rows
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
+from tournament.results.standings.columns import TOTALS
 
 LEADERBOARD_COLUMNS: Columns[LeaderboardLine] = {
     "rank": lambda line: line.rank or None,
@@ -21,7 +21,7 @@ LEADERBOARD_COLUMNS: Columns[LeaderboardLine] = {
     "movement": lambda line: line.movement if len(line.trend) > 1 else None,
     "tournaments": lambda line: line.tournaments,
     "points_per_job": lambda line: round(line.tally.average, 2),
-    **columns_of_part(tally_columns(), lambda line: line.tally),
+    **{one.name: one.value for one in TOTALS},
     "baseline": lambda line: line.team.is_baseline,
 }
 

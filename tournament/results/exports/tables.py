@@ -12,7 +12,6 @@ from typing import Any, BinaryIO, NamedTuple
 
 from django.db.models import F, QuerySet
 
-from tournament.core.exact_numbers import to_plain
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.permissions import PRIVATE_REASON
@@ -22,12 +21,12 @@ from tournament.domain.tournaments.settings_table import SCORING
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.exports import people
-from tournament.results.exports.rows import Columns, Row, Rows, columns_of_part
+from tournament.results.exports.rows import Columns, Row, Rows
 from tournament.results.exports.xlsx import CONTENT_TYPE as WORKBOOK
 from tournament.results.exports.xlsx import write_workbook
+from tournament.results.standings.columns import STANDINGS
 from tournament.results.standings.knockout import Knockout
-from tournament.results.standings.points import Tally
-from tournament.results.standings.scoring import BY_PAIRINGS, Scoring
+from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
 
 BATCH_SIZE = 500  # Jobs per query.
@@ -36,39 +35,10 @@ BATCH_SIZE = 500  # Jobs per query.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
-def tally_columns(scoring: Scoring = BY_PAIRINGS) -> Columns[Tally]:
-    return {
-        "points": lambda tally: to_plain(scoring.points(tally)),
-        "jobs": lambda tally: tally.jobs,
-        "won": lambda tally: tally.won,
-        "drawn": lambda tally: tally.drawn,
-        "lost": lambda tally: tally.lost,
-        "void": lambda tally: tally.void,
-        "matches_won": lambda tally: tally.matches_won,
-        "matches_lost": lambda tally: tally.matches_lost,
-        "score_difference": lambda tally: tally.score,
-    }
-
-
 def standings_rows(tournament: Tournament) -> Rows[StandingsLine]:
-    return Rows(standings_columns(Scoring.of(tournament)), standings(tournament))
-
-
-def standings_columns(scoring: Scoring) -> Columns[StandingsLine]:
-    by_matches: Columns[StandingsLine] = {
-        "matches": lambda line: line.record.played,
-        "matches_drawn": lambda line: line.record.drawn,
-    }
-    return {
-        "rank": lambda line: line.rank or None,
-        "team": lambda line: line.entry.team.name,
-        "version": lambda line: line.entry.agent.version,
-        "state": lambda line: line.entry.state,
-        **columns_of_part(tally_columns(scoring), lambda line: line.tally),
-        "faults": lambda line: line.faults,
-        "baseline": lambda line: line.entry.team.is_baseline,
-        **({} if scoring.counts_pairings else by_matches),
-    }
+    scoring = Scoring.of(tournament)
+    columns = {one.name: one.value for one in STANDINGS if one.applies_to(scoring)}
+    return Rows(columns, standings(tournament))
 
 
 def bracket_rows(tournament: Tournament) -> Rows[Pairing]:
@@ -227,6 +197,11 @@ TABLES: dict[str, Callable[[Tournament], Rows[Any]]] = {
     "matches": matches_rows,
     "people": people.tournament_rows,
 }
+_TABLES_FOR_STAFF: dict[str, Callable[[Tournament], Rows[Any]]] = {
+    **TABLES,
+    "jobs": partial(jobs_rows, for_staff=True),
+    "matches": partial(matches_rows, for_staff=True),
+}
 STAFF_ONLY_TABLES = frozenset({"people"})
 
 
@@ -244,8 +219,7 @@ def write(tournament: Tournament, table: str, form: str, *, for_staff: bool = Fa
     def fill(file: BinaryIO) -> None:
         row = Tournament.objects.get(pk=tournament.pk)
         row = row.in_full() if tournament.shows_all else row
-        in_full = {"jobs": jobs_rows, "matches": matches_rows}.get(table) if for_staff else None
-        rows = in_full(row, for_staff=True) if in_full else TABLES[table](row)
+        rows = (_TABLES_FOR_STAFF if for_staff else TABLES)[table](row)
         if form == "json":
             file.writelines(chunk.encode() for chunk in as_json(row, table, rows))
         else:

@@ -11,10 +11,11 @@ from tournament.results.ratings.models import TeamRating
 from tournament.results.ratings.rank_ranges import tier_name
 from tournament.results.standings.models import TeamTotals
 from tournament.results.standings.points import RankedTeam, Tally, rank
+from tournament.results.standings.scoring import BY_PAIRINGS, Scored, Scoring
 
 
 @dataclass(frozen=True)
-class LeaderboardLine:
+class LeaderboardLine(Scored):
     """One team's row on the leaderboard. The tally covers all of the team's submissions.
 
     `rank` is 0 for a baseline. `teams` is the number of ranked teams on the whole leaderboard.
@@ -26,6 +27,7 @@ class LeaderboardLine:
     rank: int
     teams: int
     rating: TeamRating | None = None
+    scoring: Scoring = BY_PAIRINGS
 
     @property
     def is_rated(self) -> bool:

@@ -1,16 +1,27 @@
 """The columns of a tournament's standings, for the site and for the static report.
 
-`COLUMNS` gives both the headings and the cells, which `tournaments/_standings_rows.html` renders.
+The columns are those of `results/standings/columns.py`. This module adds the markup of their cells,
+which `tournaments/_standings_rows.html` renders, and the report's ratings.
 Cells contain text, because templates render text much faster than numbers.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
+from functools import partial
 from typing import Literal
 
+from tournament.results.standings.columns import (
+    PLAYED,
+    POINTS,
+    RANK,
+    TEAM,
+    Display,
+    displayed_columns,
+)
 from tournament.results.standings.scoring import BY_PAIRINGS
+from tournament.results.standings.selectors import StandingsLine
 from tournament.web.common.table_columns import Column
 from tournament.web.common.templatetags.components import signed
 from tournament.web.standings.result_text import likely_ranks_text
@@ -35,8 +46,6 @@ class StandingsColumn(Column):
 
     cell: Callable[[StandingsRow], Cell]
     applies_to_removed: bool = False
-    is_on_site: bool = True
-    is_in_report: bool = True
 
 
 def _rank(row: StandingsRow) -> Cell:
@@ -53,7 +62,7 @@ def _points(row: StandingsRow) -> Cell:
 def _played(row: StandingsRow) -> Cell:
     record = row.line.record
     if not record.void:
-        return _number(record.played)
+        return Cell("number", str(record.played))
     return Cell("annotated", str(record.played), f"{record.void} void")
 
 
@@ -61,22 +70,21 @@ def _rating(row: StandingsRow) -> Cell:
     return Cell("rating", sort_key=str(row.rating.points) if row.rating else "")
 
 
-def _number(value: int | str) -> Cell:
-    return Cell("number", str(value))
+def _number(display: Display[StandingsLine], row: StandingsRow) -> Cell:
+    value = display.value(row.line)
+    return Cell("number", signed(int(value)) if display.is_signed else str(value))
 
 
-COLUMNS = (
-    StandingsColumn("Rank", "num", cell=_rank, applies_to_removed=True),
-    StandingsColumn("Team", cell=lambda _: Cell("team"), applies_to_removed=True),
-    StandingsColumn("Points", "num", cell=_points),
-    StandingsColumn("Pairings", "num", cell=_played, is_in_report=False),
-    StandingsColumn("Rating", "num", cell=_rating, is_on_site=False),
-    StandingsColumn("95% interval", "axis", cell=lambda _: Cell("interval"), is_on_site=False),
-    StandingsColumn("Won", "num", cell=lambda row: _number(row.line.record.won)),
-    StandingsColumn("Drawn", "num", cell=lambda row: _number(row.line.record.drawn)),
-    StandingsColumn("Lost", "num", cell=lambda row: _number(row.line.record.lost)),
-    StandingsColumn("Score", "num", cell=lambda row: _number(signed(row.line.tally.score))),
-    StandingsColumn("Forfeits", "num", cell=lambda row: _number(row.line.faults)),
+_SPECIAL_CELLS: dict[str, Callable[[StandingsRow], Cell]] = {
+    RANK.name: _rank,
+    TEAM.name: lambda _: Cell("team"),
+    POINTS.name: _points,
+    PLAYED.name: _played,
+}
+"""The cells that are more than a number, keyed by the column's name."""
+_RATING_COLUMNS = (
+    StandingsColumn("Rating", "num", cell=_rating),
+    StandingsColumn("95% interval", "axis", cell=lambda _: Cell("interval")),
 )
 
 
@@ -100,18 +108,24 @@ class StandingsTable:
             yield row, cells
 
 
-def _columns(rows: Sequence[StandingsRow]) -> list[StandingsColumn]:
-    """Return `COLUMNS`, with the points and played columns named after the scoring system."""
+def _columns(rows: Sequence[StandingsRow], *, with_ratings: bool) -> Iterator[StandingsColumn]:
+    """Yield the columns. Ratings follow the points, and displace the inessential columns."""
     scoring = rows[0].line.scoring if rows else BY_PAIRINGS
-    names: dict[object, str] = {_points: scoring.heading, _played: scoring.unit.capitalize()}
-    return [replace(one, name=names.get(one.cell, one.name)) for one in COLUMNS]
+    for name, display in displayed_columns(is_brief=with_ratings).items():
+        yield StandingsColumn(
+            display.heading_for(scoring),
+            "text" if name == TEAM.name else "num",
+            cell=_SPECIAL_CELLS.get(name, partial(_number, display)),
+            applies_to_removed=name in (RANK.name, TEAM.name),
+        )
+        if with_ratings and name == POINTS.name:
+            yield from _RATING_COLUMNS
 
 
 def site_table(title: str, rows: Sequence[StandingsRow]) -> StandingsTable:
-    columns = [column for column in _columns(rows) if column.is_on_site]
+    columns = list(_columns(rows, with_ratings=False))
     return StandingsTable(title, rows, columns, Cell("blank", sort_key="-999"))
 
 
 def report_table(title: str, rows: Sequence[StandingsRow]) -> StandingsTable:
-    columns = [column for column in _columns(rows) if column.is_in_report]
-    return StandingsTable(title, rows, columns, Cell("blank"))
+    return StandingsTable(title, rows, list(_columns(rows, with_ratings=True)), Cell("blank"))

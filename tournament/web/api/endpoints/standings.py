@@ -3,25 +3,28 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
 from typing import Any
 
 from django.http import HttpRequest
 from ninja import Field, Query, Router, Schema
+from pydantic import create_model
 
 from tournament.domain.permissions import Resource
 from tournament.domain.tournaments.bracket import DecidedBy
 from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Tournament
-from tournament.domain.tournaments.states import EntryState
 from tournament.results.exports.leaderboard import LEADERBOARD_COLUMNS
 from tournament.results.exports.rows import Row, row_of
-from tournament.results.exports.tables import bracket_columns, standings_columns, tally_columns
+from tournament.results.exports.tables import bracket_columns
 from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
 from tournament.results.ratings.selectors import plausible_ranks
 from tournament.results.standings.caching import cached_while_live
+from tournament.results.standings.columns import STANDINGS, TOTALS, Column
 from tournament.results.standings.knockout import Knockout
+from tournament.results.standings.scoring import Scored
 from tournament.results.standings.selectors import stage_tables, standings
 from tournament.web.api.access import BearerToken
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -31,31 +34,31 @@ from tournament.web.common.current_course import course_of, current_access
 from tournament.web.common.tournament_lookups import get_tournament, get_tournament_with_results
 
 router = Router(tags=["Results"])
-_KEYS_BY_COLUMN = {
-    "jobs": "pairings",
-    "points_per_job": "points_per_pairing",
-    "faults": "forfeits",
-    "baseline": "is_baseline",
-}
-"""The API's names for the columns of the exports, where they differ."""
+_RATING_KEYS_BY_COLUMN = {"points_per_job": "points_per_pairing", "baseline": "is_baseline"}
+"""The API's names for the leaderboard's own columns, where they differ from the export's."""
 _TEAM_KEYS = ("upper", "lower", "winner")
-_BY_MATCHES = "Null if the tournament is ranked by pairings."
 _LIKELY = "With 95% confidence, the team's true rank is from `likely_best` to `likely_worst`."
 
 
-class PairingTotals(Schema):
+def _schema_of(name: str, columns: Sequence[Column[Any]], base: type[Schema]) -> type[Schema]:
+    """Return a subclass of `base` with a field for each column."""
+    fields: dict[str, Any] = {
+        _key(one): (one.kind | None, Field(None, description=one.description))
+        if one.is_by_matches
+        else (one.kind, Field(description=one.description))
+        for one in columns
+    }
+    return create_model(name, __base__=base, **fields)
+
+
+def _key(column: Column[Any]) -> str:
+    return column.api_name or column.name
+
+
+class PairingTotals(_schema_of("TotalsColumns", TOTALS, Schema)):  # type: ignore[misc]
     """A team's results. `won`, `drawn`, `lost` and `void` count pairings of three matches."""
 
     points: int = Field(description="`exact_points`, rounded to a whole number.")
-    exact_points: float = Field(description="The points, or the average score if that ranks teams.")
-    pairings: int
-    won: int
-    drawn: int
-    lost: int
-    void: int = Field(description="Pairings without points, because neither team's code loaded.")
-    matches_won: int
-    matches_lost: int
-    score_difference: int
 
 
 class StageTotals(PairingTotals):
@@ -65,22 +68,15 @@ class StageTotals(PairingTotals):
     position: int = Field(description="The team's row in the table of this stage, from 1.")
 
 
-class StandingsRow(PairingTotals):
-    rank: int | None = Field(description="Null for a baseline, and unless the team is `active`.")
+class StandingsRow(_schema_of("StandingsColumns", STANDINGS, PairingTotals)):  # type: ignore[misc]
     team: TeamReference
-    version: int = Field(description="The version of the submission that plays.")
-    is_baseline: bool
     is_late_entry: bool = Field(
         description="Always false unless you are staff, because it can reveal an accommodation."
     )
-    state: EntryState = Field(description="A team's pairings count only while it is `active`.")
     reason: str = Field(
         description="Why the team was removed. Empty unless you are in the team or on the staff."
     )
-    forfeits: int
     opponents_points: int | None = Field(description="The tie-break of the Swiss format, rounded.")
-    matches: int | None = Field(None, description=_BY_MATCHES)
-    matches_drawn: int | None = Field(None, description=_BY_MATCHES)
     likely_best: int | None = Field(description=_LIKELY)
     likely_worst: int | None
     stages: list[StageTotals] = Field(description="Empty unless the tournament has groups.")
@@ -203,11 +199,11 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
     stages = defaultdict(list)
     for name, table in stage_tables(tournament, lines).items():
         for position, line in enumerate(table, start=1):
-            totals = _renamed(row_of(tally_columns(line.scoring), line.tally))
+            totals = _values(TOTALS, line)
             stages[line.entry.pk].append({"name": name, "position": position, **totals})
     return [
         {
-            **_renamed(row_of(standings_columns(line.scoring), line)),
+            **_values(STANDINGS, line),
             "team": {"slug": entry.team.slug, "name": entry.team.name},
             "team_id": entry.team_id,
             "is_late_entry": entry.joined_late and entry.is_active,
@@ -226,10 +222,12 @@ def _standings_rows(tournament: Tournament) -> list[Row]:
 
 
 def _rating_row(line: LeaderboardLine) -> Row:
-    return {**_renamed(row_of(LEADERBOARD_COLUMNS, line)), "team": line.team}
+    exported = row_of(LEADERBOARD_COLUMNS, line)
+    row = {_RATING_KEYS_BY_COLUMN.get(name, name): value for name, value in exported.items()}
+    return {**row, **_values(TOTALS, line), "team": line.team}
 
 
-def _renamed(row: Row) -> Row:
-    """Return the row with the API's keys. Generated API clients need `points` to be an integer."""
-    renamed = {_KEYS_BY_COLUMN.get(column, column): value for column, value in row.items()}
-    return renamed | {"points": round(row["points"]), "exact_points": row["points"]}
+def _values[Line: Scored](columns: Sequence[Column[Line]], line: Line) -> Row:
+    """Return a line's values by the API's keys. Generated clients need `points` as an integer."""
+    row = {_key(one): one.value(line) for one in columns if one.applies_to(line.scoring)}
+    return row | {"points": round(row["exact_points"])}
