@@ -30,10 +30,12 @@ function fill(cell) {
 }
 
 // In a static report, data-film and data-still contain the URLs of the GIF and of its still.
+// data-caption gives any ruling that contradicts the GIF.
 function figureOf(cell) {
   const still = element("source", { media: "(prefers-reduced-motion: reduce)", srcset: cell.dataset.still });
   const image = element("img", { src: cell.dataset.film, alt: "Animation of one match of this pairing" });
-  return element("figure", { className: "film" }, element("picture", {}, still, image));
+  const caption = cell.dataset.caption ? element("figcaption", { textContent: cell.dataset.caption }) : "";
+  return element("figure", { className: "film" }, element("picture", {}, still, image), caption);
 }
 
 async function loadGif(cell, gif) {

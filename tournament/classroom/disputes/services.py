@@ -128,11 +128,12 @@ def apply_ruling(
                 "Nothing was saved, because this match was corrected after your preview:"
                 f" {stored.ruling_words()}. To change that, correct it again."
             )
+        former_gif = Gif.objects.filter(match__job=job, match__number=job.representative or 0)
         _apply(job, match, ruling)
         job.save(update_fields=[*rulings.RESULT_FIELDS, *ANNULMENT_FIELDS])
         # The ruling may change which match is shown as a GIF on the job's page. The page renders
         # the new GIF.
-        outdated = Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0)
+        outdated = former_gif.exclude(match__number=job.representative or 0)
         release(outdated)
         outdated.delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)

@@ -66,7 +66,11 @@ def _result(winner: str, own: str) -> str:
 
 
 def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
-    """Set a job's `RESULT_FIELDS` from its matches and any rulings on them, without saving."""
+    """Set a job's `RESULT_FIELDS` from its matches and any rulings on them, without saving.
+
+    The representative is a match that agrees with the outcome. If none does, it is the match that
+    best reflects the outcome as ruled.
+    """
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
     job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
@@ -74,7 +78,15 @@ def apply_rulings(job: Job, matches: Sequence[Match]) -> None:
         job.outcome = JobWinner.VOID
     job.first_wins, job.second_wins = outcome["wins"]
     job.score, job.annulled_matches = outcome["score"], len(matches) - len(counted)
-    job.representative = representative([_as_played(one) for one in counted or matches], outcome)
+    agreeing = [one for one in counted if agrees_with_outcome(one, job)]
+    candidates = [_as_ruled(one) for one in agreeing or counted]
+    job.representative = representative(candidates or list(map(_as_played, matches)), outcome)
+
+
+def agrees_with_outcome(match: Match, job: Job) -> bool:
+    """Return True if a match has the same result as its job, both as played and as ruled."""
+    result = team_result(True, match.red_is_first, match.winner, match.end, match.ruling)
+    return result.as_played == result.ruled == _result(job.outcome, "first")
 
 
 def restore_rulings(job: Job, matches: Sequence[Match]) -> None:

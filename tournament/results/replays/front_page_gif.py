@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, F, OuterRef
 
 from tournament.core.background.work import WorkState
 from tournament.domain.courses.models import AnyCourse
-from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.models import Match, Ruling
 from tournament.domain.tournaments.states import STARTED_STATES
 from tournament.domain.tournaments.visibility import public_jobs
 
@@ -14,15 +14,18 @@ from .models import Gif
 
 
 def latest_gif(course: AnyCourse) -> Gif | None:
-    """Return the course's most recently rendered public GIF, for the front page, or None.
+    """Return the most recently rendered public GIF of a course's pairings, or None.
 
-    Forfeited matches are skipped: they may have no moves, and would advertise a team's error. The
-    GIF's match, job and teams are preloaded. Takes two queries.
+    Forfeited matches are skipped: they may have no moves, and would advertise a team's error. So
+    are corrected matches, whose GIF may show a result that no longer counts. The GIF's match, job
+    and teams are preloaded. Takes two queries.
     """
     public = Match.objects.filter(
         public_jobs("job__"),
         pk=OuterRef("match"),
+        number=F("job__representative"),
         faults=None,
+        ruling=Ruling.STANDS,
         job__tournament__state__in=STARTED_STATES,
         job__tournament__course=course,
     )

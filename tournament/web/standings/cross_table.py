@@ -19,7 +19,7 @@ from tournament.domain.tournaments.formats import System
 from tournament.domain.tournaments.models import Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
-from tournament.results.replays.models import Gif
+from tournament.results.replays.pairing_gif import pairing_gifs
 from tournament.results.standings.aggregates import job_result
 from tournament.results.standings.points import Tally, tally_of
 from tournament.results.standings.selectors import StandingsLine
@@ -105,7 +105,7 @@ def cross_table(
     rows = rows[row_block * BLOCK_SIZE : (row_block + 1) * BLOCK_SIZE]
     columns = columns[column_block * BLOCK_SIZE : (column_block + 1) * BLOCK_SIZE]
     jobs = _jobs(tournament, rows, columns)
-    drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
+    drawn = pairing_gifs().filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
     cells = cells_of(jobs, set(drawn.values_list("match__job", flat=True)))
     return CrossTable(columns, [Row(line, row_cells(line, columns, cells)) for line in rows])
 
@@ -219,7 +219,8 @@ class FormattedCell:
 
     `outcome` is a `Cell.result`, a `Cell.state`, or "self" on the diagonal. `score` gives the
     matches won and lost, and `decided` the score difference if it broke a tie. `label` is the
-    result as a sentence, for screen readers. Only a static report sets `gif_url` and `still_url`.
+    result as a sentence, for screen readers. Only a static report sets `gif_url`, `still_url` and
+    `gif_note`.
     """
 
     outcome: str
@@ -230,6 +231,7 @@ class FormattedCell:
     label: str = ""
     gif_url: str = ""
     still_url: str = ""
+    gif_note: str = ""
 
     @property
     def is_diagonal(self) -> bool:

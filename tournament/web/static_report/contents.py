@@ -13,7 +13,7 @@ from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tourn
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.ratings import pair_counts, scale
 from tournament.results.ratings.models import TeamRating
-from tournament.results.replays.models import Gif
+from tournament.results.replays.pairing_gif import pairing_gifs
 from tournament.results.standings.selectors import StandingsLine, standings
 
 _SLUG = re.compile(r"[a-z0-9][a-z0-9_-]*")
@@ -76,13 +76,12 @@ def _pairings(tournament: Tournament, entries: dict[int, Entry]) -> dict[int, Pa
 
 def load_gifs(contents: Contents) -> dict[int, tuple[str, str]]:
     """Return the digests of each pairing's GIF and still, keyed by job ID, if both are stored."""
-    rendered = Gif.objects.filter(match__job__tournament=contents.tournament, sha256__gt="")
-    rows = rendered.values_list("match__job", "match__number", "sha256", "still_sha256")
+    rendered = pairing_gifs().filter(match__job__tournament=contents.tournament, sha256__gt="")
+    rows = rendered.values_list("match__job", "sha256", "still_sha256")
     return {
         job: (gif, still)
-        for job, number, gif, still in rows
-        if job in contents.pairings and contents.pairings[job].job.representative == number
-        if store.has(gif) and store.has(still)
+        for job, gif, still in rows
+        if job in contents.pairings and store.has(gif) and store.has(still)
     }
 
 

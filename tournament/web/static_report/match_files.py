@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from pacman_engine.match.playback import Playback, as_json, build_playback
 from tournament.core.files import store
@@ -16,6 +16,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.labels import end_label
 from tournament.domain.tournaments.models import Match
 from tournament.results.replays.labels import Labels, labelled_file, labelled_replay, labels_of
+from tournament.results.replays.pairing_gif import ruling_note
 from tournament.web.static_report.contents import Contents, Pairing, file_stem, load_gifs
 from tournament.web.static_report.folder import Files, OutputFile, key_of
 from tournament.web.static_report.team_results import pairing_note
@@ -24,19 +25,27 @@ from tournament.web.tournaments.views.job import verdict_of
 VIEWER_PAGE = "match.html"
 
 
+class PairingGif(NamedTuple):
+    """The URLs of a pairing's GIF and of its still. `note` gives any ruling that contradicts it."""
+
+    url: str = ""
+    still_url: str = ""
+    note: str = ""
+
+
 @dataclass
 class MatchFiles:
     """The files for a tournament's matches, and their URLs relative to the report's folder.
 
     `watch`, `replay` and `script` are keyed by match ID, and lack matches whose replay is missing
-    from the store. `gif` has the URLs of the GIF and of its still, keyed by job ID.
+    from the store. `gif` is keyed by job ID.
     """
 
     files: Files = field(default_factory=dict)
     watch: dict[int, str] = field(default_factory=dict)
     replay: dict[int, str] = field(default_factory=dict)
     script: dict[int, str] = field(default_factory=dict)
-    gif: dict[int, tuple[str, str]] = field(default_factory=dict)
+    gif: dict[int, PairingGif] = field(default_factory=dict)
 
     def add_stored(self, folder: str, sha256: str, suffix: str) -> str:
         """Add a file from the store, and return its path in the report."""
@@ -64,9 +73,11 @@ def team_page(team: Team) -> str:
 def match_files(contents: Contents) -> MatchFiles:
     found = MatchFiles()
     for job, (gif, still) in load_gifs(contents).items():
-        found.gif[job] = (
+        pairing = contents.pairings[job]
+        found.gif[job] = PairingGif(
             found.add_stored("gifs", gif, "gif"),
             found.add_stored("gifs", still, "png"),
+            ruling_note(pairing.job, pairing.matches),
         )
     for pairing in contents.pairings.values():
         if matches := [one for one in pairing.matches if store.has(one.replay_sha256)]:

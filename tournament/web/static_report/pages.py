@@ -30,7 +30,7 @@ from tournament.web.standings.standings_rows import StandingsRow, report_row
 from tournament.web.standings.standings_table import report_table
 from tournament.web.static_report.contents import Contents, Pairing, load_ratings
 from tournament.web.static_report.folder import Files, OutputFile
-from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, team_page
+from tournament.web.static_report.match_files import VIEWER_PAGE, MatchFiles, PairingGif, team_page
 from tournament.web.static_report.rendering import assets, render_page
 from tournament.web.static_report.statistics import ReportStatistics
 from tournament.web.static_report.team_results import PairingRow, match_result, team_context
@@ -143,7 +143,7 @@ class Pages:
     def _add_links(self, row: PairingRow, pairing: Pairing, opponent: Entry) -> None:
         row["opponent_url"] = self.team_pages[opponent.pk]
         row["url"] = self.links.pairing_url(pairing)
-        row["gif"], row["still"] = self.links.gif.get(pairing.job.pk, ("", ""))
+        row["gif"], row["still"], row["gif_note"] = self.links.gif.get(pairing.job.pk, PairingGif())
         for cell, match in zip(row["matches"], pairing.matches, strict=True):
             cell["url"] = self.links.watch.get(match.pk, "")
             cell["replay"] = self.links.replay.get(match.pk, "")
@@ -190,8 +190,8 @@ class Pages:
         for cell, column in zip(row_cells(line, columns, cells), columns, strict=True):
             shown = format_cell(cell, line.entry.team.name, column.entry.team.name, self._job_url)
             if shown.has_gif and cell and cell.job:
-                gif, still = self.links.gif[cell.job.pk]
-                shown = replace(shown, gif_url=gif, still_url=still)
+                gif, still, note = self.links.gif[cell.job.pk]
+                shown = replace(shown, gif_url=gif, still_url=still, gif_note=note)
             formatted.append(shown)
         return FormattedRow(line, formatted, self.team_pages[line.entry.pk])
 
@@ -220,9 +220,12 @@ class TopMatch:
 class TopPairing:
     verdict: str
     url: str
-    gif_url: str
-    still_url: str
+    gif: PairingGif
     matches: list[TopMatch]
+
+    @property
+    def caption(self) -> str:
+        return f"{self.verdict} {self.gif.note}".rstrip()
 
 
 def top_pairing(contents: Contents, links: MatchFiles) -> TopPairing | None:
@@ -231,7 +234,7 @@ def top_pairing(contents: Contents, links: MatchFiles) -> TopPairing | None:
     for pairing in contents.pairings_of[best.pk] if best else ():
         job, url = pairing.job, links.pairing_url(pairing)
         if url and job.counts:
-            gif, still = links.gif.get(job.pk, ("", ""))
+            gif = links.gif.get(job.pk, PairingGif())
             matches = [TopMatch(one, links.watch.get(one.pk, "")) for one in pairing.matches]
-            return TopPairing(verdict_of(job), url, gif, still, matches)
+            return TopPairing(verdict_of(job), url, gif, matches)
     return None

@@ -50,6 +50,7 @@ class PairingRow(TypedDict):
     url: str
     gif: str
     still: str
+    gif_note: str
     log: str
 
 
@@ -112,6 +113,7 @@ def _pairing_row(pairing: Pairing, own: Entry, opponent: Entry, *, has_rounds: b
         "url": "",
         "gif": "",
         "still": "",
+        "gif_note": "",
         "log": "",
     }
 

@@ -10,6 +10,7 @@ from tournament.core.files import store
 from tournament.domain.tournaments.models import Job, Match
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
+from tournament.results.replays.pairing_gif import ruling_note
 
 
 @dataclass(frozen=True)
@@ -45,17 +46,21 @@ class GifPanel:
 
 def gif_panel(job: Job, *, may_manage: bool) -> GifPanel:
     """Return the panel for the pairing's representative match, rendering its GIF if necessary."""
-    match = next((one for one in job.matches.all() if one.number == job.representative), None)
+    matches = list(job.matches.all())
+    match = next((one for one in matches if one.number == job.representative), None)
     if match is None or job.pruned_after_days:
         return GifPanel()
     gif = get_or_queue_gif(match=match)
     if gif is not None:
         render_now(gif=gif)
-    image = gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None
+    caption = ruling_note(job, matches) or (
+        f"Match {match.number} is shown because it best reflects the overall result."
+    )
+    image = gif_context(job, gif, caption) if gif is not None and store.has(gif.sha256) else None
     return GifPanel(match, gif, image, store.has(match.replay_sha256), may_manage)
 
 
-def gif_context(job: Job, gif: Gif) -> dict[str, str]:
+def gif_context(job: Job, gif: Gif, caption: str) -> dict[str, str]:
     """Return the parameters of `components/match_gif.html`."""
     number = job.representative
     pair = f"{job.first.team.name} vs {job.second.team.name}"
@@ -63,5 +68,5 @@ def gif_context(job: Job, gif: Gif) -> dict[str, str]:
         "gif_url": reverse("replays:gif", args=[gif.sha256]),
         "still_url": reverse("replays:still", args=[gif.still_sha256]),
         "alt": f"Animation of match {number}, {pair}",
-        "caption": f"Match {number} is shown because it best reflects the overall result.",
+        "caption": caption,
     }

@@ -98,6 +98,22 @@ def test_the_result_of_a_job_follows_the_rulings(scores, decisions, result):
     assert tuple(getattr(job, name) for name in rulings.RESULT_FIELDS) == result
 
 
+@pytest.mark.parametrize(
+    ("scores", "decisions", "shown"),
+    [
+        ((5, -3, 7), ("", "", "blue"), 1),  # The largest victory was overturned.
+        ((5, -3, 7), ("", "", "draw"), 1),
+        ((-9, -3, -7), ("", "", "red"), 2),  # The awarded match ended with the loser's victory.
+        ((9, -3, 7), ("annulled", "red", "blue"), 2),  # No match agrees.
+        ((9, -3, 0), ("annulled", "draw", "blue"), 3),
+    ],
+)
+def test_the_representative_agrees_with_the_outcome_after_a_ruling(scores, decisions, shown):
+    job = Job()
+    rulings.apply_rulings(job, played(scores, decisions))
+    assert job.representative == shown
+
+
 def test_a_completed_match_represents_a_job_rather_than_a_forfeit():
     job = Job()
     rulings.apply_rulings(job, played((5, 3, 7), forfeited=3))

@@ -16,7 +16,7 @@ from tournament.domain.tournaments.labels import format_duration
 from tournament.domain.tournaments.models import Job
 from tournament.domain.tournaments.rulings import result_for
 from tournament.domain.tournaments.states import JobWinner, TournamentState
-from tournament.results.replays.models import Gif
+from tournament.results.replays.pairing_gif import pairing_gifs, ruling_note
 from tournament.web.common.access import may, requires
 from tournament.web.common.current_course import current_access
 from tournament.web.common.tournament_lookups import get_job
@@ -51,12 +51,13 @@ def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -
 @require_safe
 @requires(Resource.GIF)
 def gif_fragment(request: HttpRequest, pk: int) -> HttpResponse:
-    """Render the GIF of one of a job's matches as a fragment, or 404 if there is none."""
+    """Render the GIF of a job's representative match as a fragment, or 404 if there is none."""
     found = get_job(request, pk)
-    gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
+    gif = pairing_gifs().filter(match__job=found).exclude(sha256="").first()
     if gif is None:
         raise Http404("This pairing has no GIF.")
-    context = {**gif_context(found, gif), "caption": "", "eager": True}
+    caption = ruling_note(found, list(found.matches.all()))
+    context = {**gif_context(found, gif, caption), "eager": True}
     return render(request, "components/match_gif.html", context)
 
 
