@@ -19,6 +19,7 @@ from tests.system.browser.term.site_process import running_site
 
 OUTPUT = ROOT / "docs" / "images"
 TIMEOUT_MS = 120_000
+GIF_MS = 4000  # until the GIFs show the middle of their matches
 # Prints the session keys of the student whose team crashes and of the instructor.
 SIGN_IN = """
 from django.test import Client
@@ -59,14 +60,21 @@ def main() -> None:
 
 
 def capture_pages(page: Page, tournament: str) -> None:
-    """Save the four pages that the README shows."""
+    """Save the pages that the README shows."""
     for name, url in {
         "my-team": "/my-team/",
-        "cross-table": f"/tournaments/{tournament}/cross-table/",
+        "statistics": f"/tournaments/{tournament}/statistics/",
+        "team-map": "/teams/baseline/#map",
         "leaderboard": "/leaderboard/",
     }.items():
         page.goto(url)
         save(page, name)
+    page.goto(f"/tournaments/{tournament}/")
+    while page.locator("#highlights .empty").count():  # The GIFs are being rendered.
+        page.wait_for_timeout(1000)
+        page.reload()
+    page.wait_for_timeout(GIF_MS)
+    save(page, "highlights")
     page.context.clear_cookies()  # the starter wins its first match
     page.goto("/play/")
     page.get_by_role("button", name="Run").first.click()

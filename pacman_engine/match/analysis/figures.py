@@ -31,7 +31,7 @@ FIGURES = {
         Figure("deaths", "Deaths", "Times eaten by an opponent"),
     )
 }
-"""Sites store the figures of a side as a list in this order, so only append to it."""
+"""Sites store the figures of a side as a list in this order, so a change needs a migration."""
 
 
 class Habit(NamedTuple):

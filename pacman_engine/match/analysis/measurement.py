@@ -15,6 +15,7 @@ from pacman_engine.state import State
 from pacman_engine.teams.faults import Side
 
 _DIGITS = 6
+_POSITIONS = {key: position for position, key in enumerate(FIGURES)}
 
 
 class TimeUsed(NamedTuple):
@@ -45,8 +46,11 @@ class Measurement(NamedTuple):
         starter, figures, story, times = stored
         return cls(starter, figures, Story(*story), [one and TimeUsed(*one) for one in times])
 
+    def figure(self, side: str, key: str) -> int:
+        return self.figures[side == Side.BLUE][_POSITIONS[key]]
+
     def figures_of(self, side: str) -> dict[str, int]:
-        return dict(zip(FIGURES, self.figures[side == Side.BLUE], strict=False))
+        return dict(zip(FIGURES, self.figures[side == Side.BLUE], strict=True))
 
 
 Measured = tuple[Measurement, str]

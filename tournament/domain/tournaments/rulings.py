@@ -57,6 +57,12 @@ def result_for(match: Match, entry: Entry) -> TeamResult:
     return team_result(is_first, match.red_is_first, match.winner, match.end, match.ruling)
 
 
+def counts_for(match: Match, entry: Entry) -> bool:
+    """Return True if the match is part of the team's standings."""
+    job = match.job
+    return job.counts and job.counts_for(entry.pk) and result_for(match, entry).counts
+
+
 def pairing_result_for(job: Job, entry: Entry) -> str:
     return _result(job.outcome, "first" if job.first_id == entry.pk else "second")
 

@@ -12,11 +12,15 @@ from typing import Any, BinaryIO, NamedTuple
 
 from django.db.models import F, QuerySet
 
+from pacman_engine.match.analysis.figures import FIGURES
+from pacman_engine.match.analysis.measurement import Measurement
+from pacman_engine.teams.faults import Side
 from tournament.core.files.downloads import build_temp_file
 from tournament.domain.courses.models import AnyCourse
 from tournament.domain.permissions import PRIVATE_REASON
 from tournament.domain.tournaments.bracket import Pairing
 from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
+from tournament.domain.tournaments.rulings import counts_for
 from tournament.domain.tournaments.settings_table import SCORING
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
@@ -28,6 +32,7 @@ from tournament.results.standings.columns import STANDINGS
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
+from tournament.results.statistics.match_figures import measurements_of
 
 BATCH_SIZE = 500  # Jobs per query.
 
@@ -115,6 +120,7 @@ class ExportedMatch(NamedTuple):
     red: Entry
     blue: Entry
     faults: list[str]
+    measurement: Measurement | None
 
 
 def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Rows[ExportedMatch]:
@@ -139,21 +145,31 @@ def matches_rows(tournament: Tournament, *, for_staff: bool = False) -> Rows[Exp
         "replay": lambda one: one.match.replay_sha256 or one.match.pruned_replay_digest,
         "ruling": lambda one: one.match.ruling,
         "reason": lambda one: _reason(one.match.reason, for_staff),
+        "counts_for_red": lambda one: counts_for(one.match, one.red),
+        "counts_for_blue": lambda one: counts_for(one.match, one.blue),
+        "first_move": lambda one: one.measurement and Side.of(one.measurement.starter).value,
+        **{f"{side}_{key}": partial(_figure, side, key) for side in Side for key in FIGURES},
     }
     return Rows(columns, _exported_matches(tournament))
 
 
 def _exported_matches(tournament: Tournament) -> Iterator[ExportedMatch]:
     entries = _entries(tournament)
-    done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE).only(
-        "first", "second"
-    )
-    for jobs in _batches(done):
-        sides = {job.pk: (entries[job.first_id], entries[job.second_id]) for job in jobs}
-        faults = _faults(sides)
-        for match in Match.objects.filter(job__in=sides).order_by("job_id", "number"):
-            red, blue = match.by_side(*sides[match.job_id]).values()
-            yield ExportedMatch(match, red, blue, faults.get(match.pk, []))
+    done = Job.objects.filter(visible_jobs_of(tournament), state=JobState.DONE)
+    for batch in _batches(done.defer("spec", "former", "hosts")):
+        jobs = {job.pk: job for job in batch}
+        for job in batch:
+            job.first, job.second = entries[job.first_id], entries[job.second_id]
+        matches = Match.objects.filter(job__in=jobs).order_by("job_id", "number")
+        faults, measurements = _faults(jobs), measurements_of(matches)
+        for match in matches:
+            match.job = jobs[match.job_id]
+            own = faults.get(match.pk, []), measurements.get(match.pk)
+            yield ExportedMatch(match, match.red, match.blue, *own)
+
+
+def _figure(side: Side, key: str, one: ExportedMatch) -> int | None:
+    return one.measurement.figure(side, key) if one.measurement else None
 
 
 def _reason(text: str, for_staff: bool) -> str:

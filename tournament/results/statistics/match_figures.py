@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 
 from django.db.models import QuerySet
 
-from pacman_engine.match.analysis.measurement import Measured, fuel_record, measure
+from pacman_engine.match.analysis.measurement import Measured, Measurement, fuel_record, measure
 from pacman_engine.match.replay import parse_replay, resimulate
 from pacman_engine.state import State
 from tournament.core.database.transactions import atomically
@@ -24,6 +24,12 @@ def store_figures(measured: Iterable[tuple[int, Measured]]) -> None:
     """Store the figures for each match ID. The caller must hold the locks on the matches."""
     rows = (MatchFigures(match_id=pk, counts=counts, maps=maps) for pk, (counts, maps) in measured)
     MatchFigures.objects.bulk_create(rows, ignore_conflicts=True)
+
+
+def measurements_of(matches: QuerySet[Match] | Sequence[Match]) -> dict[int, Measurement]:
+    """Return the counts of those `matches` that have them, by match ID."""
+    rows = MatchFigures.objects.filter(match__in=matches).values_list("match", "counts")
+    return {pk: Measurement.of(counts) for pk, counts in rows}
 
 
 def count_next_batch(matches: QuerySet[Match], after: int = 0) -> int | None:

@@ -137,7 +137,7 @@ class _Team:
         if counts := match.played_out:
             self.figures.append(counts.figures[side == "blue"])
             self.points += won + drawn / 2
-            deaths = counts.figures_of(side)["deaths"]
+            deaths = counts.figure(side, "deaths")
         lost = not (won or drawn or void)
         record = Record(won, drawn, lost, void, side in match.faults, expected, deaths)
         self.records[layout, side].append(record)
@@ -151,7 +151,7 @@ class _Team:
             self.startups.append(time.startup)
         if match.played_out:
             self.seconds += time.moves
-            self.timed_turns += counts.figures_of(side)["turns"]
+            self.timed_turns += counts.figure(side, "turns")
 
     def summary(self, rank: int | None) -> TeamSummary:
         columns = dict(zip(FIGURES, zip(*self.figures, strict=True), strict=False))

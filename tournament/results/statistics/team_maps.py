@@ -70,7 +70,7 @@ def _played_out(jobs: QuerySet[Job]) -> QuerySet[Match]:
 def _mapped(row: Sequence[Any], is_red: bool) -> MappedMatch:
     *values, counts = row
     side = Side.RED if is_red else Side.BLUE
-    return MappedMatch._make((*values, side, Measurement.of(counts).figures_of(side)["deaths"]))
+    return MappedMatch._make((*values, side, Measurement.of(counts).figure(side, "deaths")))
 
 
 def matches_on(overview: Overview, team: TeamStatistics, group: str) -> list[MappedMatch]:

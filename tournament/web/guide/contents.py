@@ -30,6 +30,7 @@ PAGES = {
         "recipes",
         "troubleshooting",
         "ratings",
+        "statistics",
         "faq",
     ),
     Reader.INSTRUCTOR: (

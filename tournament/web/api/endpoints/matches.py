@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
+from functools import partial
 from typing import Any, cast
 
 from django.http import Http404, HttpRequest, HttpResponse
 from ninja import Field, Query, Router, Schema
+from pydantic import create_model
 
+from pacman_engine.match.analysis.figures import FIGURES
+from pacman_engine.match.analysis.measurement import Measurement
 from pacman_engine.match.replay import End, Winner
 from pacman_engine.teams.faults import Side
 from tournament.domain.agents.models import Team
@@ -21,7 +26,8 @@ from tournament.domain.permissions import (
 from tournament.domain.tournaments import models
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.match_list import MatchList, matches_with_teams
-from tournament.domain.tournaments.rulings import result_for
+from tournament.domain.tournaments.rulings import counts_for
+from tournament.results.statistics.match_figures import measurements_of
 from tournament.web.api.access import BearerToken
 from tournament.web.api.match_documents import MatchLogs, MatchReplay, match_logs, replay_response
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -33,12 +39,21 @@ from tournament.web.replays import match_views
 
 router = Router(tags=["Results"])
 _SLUG = r"^[-a-zA-Z0-9_]*$"
+_UNCOUNTED = "Null for an old match that has not been counted."
 _WHO_READS = f"Only the two teams and the staff get the reason. Others get `{PRIVATE_REASON}`."
 
 
 class MatchQuery(PageQuery):
     team: str = Field("", pattern=_SLUG, max_length=200, description="A team's slug.")
     tournament: str = Field("", pattern=_SLUG, max_length=200, description="A tournament's slug.")
+
+
+_FIGURE_FIELDS: dict[str, Any] = {
+    key: (int, Field(description=f"{one.explanation}.")) for key, one in FIGURES.items()
+}
+MatchFigures = create_model(
+    "MatchFigures", __base__=Schema, __doc__="What a side did in a match.", **_FIGURE_FIELDS
+)
 
 
 class MatchSide(Schema):
@@ -50,6 +65,7 @@ class MatchSide(Schema):
         " annulled match, a removed team's pairing, a replaced submission, and the opponent in a"
         " catch-up pairing."
     )
+    figures: MatchFigures | None = Field(description=_UNCOUNTED)  # type: ignore[valid-type]
 
 
 class MatchError(Schema):
@@ -98,6 +114,7 @@ class Match(Schema):
         " reached. `fault`: a team forfeited. `void`: neither team's code could be loaded."
     )
     moves: int
+    first_move: Side | None = Field(description=_UNCOUNTED)
     errors: list[MatchError]
     ruling: MatchRuling | None
     is_public: bool = Field(description="False while only staff can see the match.")
@@ -122,13 +139,15 @@ def list_matches(request: HttpRequest, course: str, query: Query[MatchQuery]) ->
         team=_team(request, query.team) if query.team else None,
         tournament=_tournament(request, query.tournament) if query.tournament else None,
     )
-    return paginate(request, query, matches, lambda page: [_describe(request, m) for m in page])
+    return paginate(request, query, matches, partial(_describe_all, request))
 
 
 @router.get("/matches/{int:id}", auth=BearerToken(Resource.REPLAY), response=Match)
 def get_match(request: HttpRequest, id: int) -> Match:
     """Return a tournament match."""
-    return _describe(request, tournament_lookups.get_match(request, id, matches_with_teams()))
+    return _describe_all(
+        request, [tournament_lookups.get_match(request, id, matches_with_teams())]
+    )[0]
 
 
 @router.get("/matches/{int:id}/replay", auth=BearerToken(Resource.REPLAY), response=MatchReplay)
@@ -160,7 +179,12 @@ def _tournament(request: HttpRequest, slug: str) -> models.Tournament:
     return tournament_lookups.get_tournament_with_results(request, slug)
 
 
-def _describe(request: HttpRequest, match: models.Match) -> Match:
+def _describe_all(request: HttpRequest, matches: Sequence[models.Match]) -> list[Match]:
+    measurements = measurements_of(matches)
+    return [_describe(request, match, measurements.get(match.pk)) for match in matches]
+
+
+def _describe(request: HttpRequest, match: models.Match, measurement: Measurement | None) -> Match:
     job = match.job
     entries = {Side.RED: match.red, Side.BLUE: match.blue}
     has_replay = not job.pruned_after_days
@@ -170,9 +194,10 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
             team=TeamReference.from_orm(entry.team),
             version=submission.version,
             is_baseline=entry.team.is_baseline,
-            counts=job.counts and job.counts_for(entry.pk) and result_for(match, entry).counts,
+            counts=counts_for(match, entry),
+            figures=measurement.figures_of(side) if measurement else None,
         )
-        for entry, submission in zip(entries.values(), match.submissions, strict=True)
+        for (side, entry), submission in zip(entries.items(), match.submissions, strict=True)
     )
     return Match(
         id=match.pk,
@@ -193,6 +218,7 @@ def _describe(request: HttpRequest, match: models.Match) -> Match:
         winner=Winner(match.winner),
         end=End(match.end),
         moves=match.moves,
+        first_move=Side.of(measurement.starter) if measurement else None,
         errors=[
             MatchError(
                 side=Side(one.side), move=one.move, kind=one.kind, description=fault_label(one.kind)
