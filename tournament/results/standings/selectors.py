@@ -174,4 +174,5 @@ def _live_participation(entry: Entry, field: list[Entry], jobs: list[JobResult])
 
 
 def _entries(tournament: Tournament) -> QuerySet[Entry]:
-    return tournament.entries.select_related("team", "agent", "totals").order_by("number")
+    entries = tournament.entries.select_related("team", "agent", "totals")
+    return entries.defer("totals__against").order_by("number")

@@ -44,25 +44,25 @@ class Weakness(NamedTuple):
     z: float
 
 
-def _trials(record: Record) -> Trials:
-    return Trials(record.matches, record.points, record.expected)
-
-
 def form(team: TeamStatistics, record: Record, inflation: float = 1.0) -> float:
     """Return by how many standard errors a part of a team's record is better than the rest."""
-    return deviation(_trials(record), _trials(team.record.without(record)), inflation)
+    own, whole = Trials(record.matches, record.points, record.expected), team.record
+    rest = Trials(whole.matches - own[0], whole.points - own[1], whole.expected - own[2])
+    return deviation(own, rest, inflation)
 
 
 def _weaknesses(
     team: TeamStatistics, records: Mapping[str, Record], tests: int, pairing_effect: float
 ) -> Iterator[Weakness]:
+    share = team.record.points / team.record.matches
     for name, record in records.items():
-        rest = team.record.without(record)
-        is_worse = record.points * rest.matches < rest.points * record.matches
-        if is_worse and _is_finding(min(0, form(team, record)), tests):  # Saves the next step.
+        # The test without inflation comes first, because the team's repetition is slow to find.
+        if record.points < share * record.matches and _is_finding(
+            min(0, form(team, record)), tests
+        ):
             z = form(team, record, team.repetition * pairing_effect)
             if _is_finding(z, tests):
-                yield Weakness(team, name, record, rest, z)
+                yield Weakness(team, name, record, team.record.without(record), z)
 
 
 def weak_layouts(overview: Overview, team: TeamStatistics | None = None) -> list[Weakness]:

@@ -6,10 +6,12 @@ the newest one. The totals by layout cover every match.
 
 from __future__ import annotations
 
+import json
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import batched
 
 from pacman_engine.match.analysis.figures import HABITS, Habit
 from pacman_engine.rules import Rules
@@ -33,6 +35,12 @@ def _by_key[T](kind: type[T], tables: Iterable[Mapping[str, Stored]]) -> dict[st
     return {key: add_up(kind, rows[key]) for key in sorted(rows)}
 
 
+def _split[T: (Record, Ratio)](kind: type[T], rows: Iterable[Stored]) -> list[T]:
+    """Add up rows that each have several of `kind`, one after the other."""
+    sums = map(sum, zip(*rows, strict=True))
+    return [kind._make(one) for one in batched(sums, len(kind._fields), strict=True)]
+
+
 def _total(counts: Iterable[Mapping[str, int]]) -> Counter[str]:
     total: Counter[str] = Counter()
     for one in filter(None, counts):
@@ -51,13 +59,12 @@ class TeamStatistics:
 
     @cached_property
     def layouts(self) -> dict[str, Record]:
-        return _by_key(Record, (one["layouts"] for one in self.parts.values()))
+        return _by_key(Record, (json.loads(one["layouts"]) for one in self.parts.values()))
 
     @cached_property
     def colours(self) -> dict[str, Record]:
-        tables = (dict(zip(SIDES, one["colours"], strict=True)) for one in self.parts.values())
-        found = _by_key(Record, tables)
-        return {side: found[side] for side in SIDES}
+        records = _split(Record, (one["colours"] for one in self.parts.values()))
+        return dict(zip(SIDES, records, strict=True))
 
     @cached_property
     def record(self) -> Record:
@@ -65,8 +72,8 @@ class TeamStatistics:
 
     @cached_property
     def habits(self) -> dict[Habit, Ratio]:
-        columns = zip(*(one["habits"] for one in self.parts.values()), strict=True)
-        return {habit: add_up(Ratio, rows) for habit, rows in zip(HABITS, columns, strict=True)}
+        ratios = _split(Ratio, (one["habits"] for one in self.parts.values()))
+        return dict(zip(HABITS, ratios, strict=True))
 
     @property
     def played_out(self) -> int:
@@ -102,7 +109,7 @@ class TeamStatistics:
 
     @cached_property
     def repetition(self) -> float:
-        return repetition([Sample(*one["sample"]) for one in self.parts.values()])
+        return repetition([Sample(*json.loads(one["sample"])) for one in self.parts.values()])
 
 
 class Overview:

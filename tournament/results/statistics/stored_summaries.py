@@ -79,6 +79,6 @@ def load_summaries(tournaments: Sequence[Tournament]) -> Summaries:
                 chosen.append(one)
             else:
                 found.pending += missing * MATCHES_PER_JOB
-        for counted in load_counted(chosen):
+        for counted in load_counted(chosen) if chosen else ():
             found.by_tournament[counted.tournament.pk] = summarise(counted)
     return found

@@ -6,10 +6,11 @@ to what it counts, increase `VERSION`, so that sites compute their summaries aga
 
 from __future__ import annotations
 
+import json
 import zlib
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import combinations
+from itertools import chain, combinations
 from operator import add
 from typing import Any, TypedDict
 
@@ -38,19 +39,24 @@ Stored = Sequence[Any]
 
 
 class TeamSummary(TypedDict):
-    """A team's sums. `habits` follows `HABITS`, and `points` is over the same matches."""
+    """A team's sums. `points` is over the same matches as `habits`.
+
+    A league's page reads thousands of these, and most of that time goes into creating lists. So
+    `colours` is a `Record` for each side in one list, and `habits` a `Ratio` for each habit. The
+    records by layout and the `Sample` are JSON text, which is parsed only if it is needed.
+    """
 
     rank: int | None
-    layouts: dict[str, Stored]
-    colours: list[Stored]
-    habits: list[Stored]
+    layouts: str
+    colours: list[float]
+    habits: list[float]
     points: float
     faults: dict[str, int]
     seconds: float
     timed_turns: int
     slowest: Stored | None
     startup: float | None
-    sample: Stored
+    sample: str
 
 
 class Summary(TypedDict):
@@ -94,10 +100,16 @@ def summarise(counted: CountedTournament) -> Summary:
         "surprise": adder.surprise,
         "shared_surprise": adder.shared_surprise,
         "sample": Sample.of(adder.hashes, _SAMPLE_SIZE),
-        "teams": {str(pk): team.summary(ranks.get(pk)) for pk, team in adder.teams.items()},
+        "teams": {
+            str(pk): team.summary(ranks.get(pk)) for pk, team in adder.teams.items() if team.records
+        },
         "surprises": find_surprises(pairings, favoured),
         "highlights": choose_highlights(pairings, favoured),
     }
+
+
+def _as_text(value: object) -> str:
+    return json.dumps(value, separators=(",", ":"))
 
 
 def _players(job: JobResult) -> tuple[int, int]:
@@ -156,20 +168,21 @@ class _Team:
     def summary(self, rank: int | None) -> TeamSummary:
         columns = dict(zip(FIGURES, zip(*self.figures, strict=True), strict=False))
         layouts = dict.fromkeys(layout for layout, _ in self.records)
+        by_layout = {one: self._record((one, side) for side in SIDES) for one in layouts}
+        colours = (self._record((one, side) for one in layouts) for side in SIDES)
+        habits = (Ratio.of(columns.get(one.figure, ()), columns.get(one.per)) for one in HABITS)
         return {
             "rank": rank,
-            "layouts": {one: self._record((one, side) for side in SIDES) for one in layouts},
-            "colours": [self._record((one, side) for one in layouts) for side in SIDES],
-            "habits": [
-                Ratio.of(columns.get(one.figure, ()), columns.get(one.per)) for one in HABITS
-            ],
+            "layouts": _as_text(by_layout),
+            "colours": [*chain(*colours)],
+            "habits": [*chain(*habits)],
             "points": self.points,
             "faults": dict(self.faults),
             "seconds": self.seconds,
             "timed_turns": self.timed_turns,
             "slowest": max(self.slowest, default=None),
             "startup": max(self.startups, default=None),
-            "sample": Sample.of(self.hashes, _TEAM_SAMPLE_SIZE),
+            "sample": _as_text(Sample.of(self.hashes, _TEAM_SAMPLE_SIZE)),
         }
 
     def _record(self, keys: Iterator[tuple[str, str]]) -> Record:

@@ -60,6 +60,8 @@ def highlight_cards(
     image_of: Callable[[Match], Image],
 ) -> list[HighlightCard]:
     """Return a card for each highlight that can still be watched."""
+    if not highlights:
+        return []
     related = ("job__first__team", "job__second__team", "gif")
     found = Match.objects.select_related(*related).defer("job__spec", "job__former")
     matches = found.in_bulk([one.match for one in highlights])
