@@ -20,7 +20,7 @@ from tournament.domain.permissions import Resource, require
 from tournament.domain.tournaments import selectors
 from tournament.domain.tournaments.entrants import agents_of, entrants_of
 from tournament.domain.tournaments.models import Participant, Tournament
-from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.domain.tournaments.states import TournamentState
 from tournament.domain.tournaments.team_deadlines import open_deadlines
 from tournament.pipeline.planning.start_plan import plan_of
 from tournament.results.exports import tables
@@ -34,6 +34,7 @@ from tournament.web.stalls import host_shortage
 from tournament.web.statistics.highlight_cards import site_highlights
 from tournament.web.tournaments.cross_table_menus import block_menus
 from tournament.web.tournaments.frame import feed_url, render_tab
+from tournament.web.tournaments.pairing_filter import PairingFilter
 from tournament.web.tournaments.pairing_rows import PairingRow
 from tournament.web.tournaments.ranking_rules import RankingRules
 from tournament.web.tournaments.staff_list import StaffListRow
@@ -132,18 +133,13 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def jobs(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_tournament(request, slug)
-    state = request.GET.get("state", "")
-    state = state if state in JobState.values else ""
-    team = request.GET.get("team", "")
-    found = Paginator(selectors.jobs_of(tournament, state=state, team=team), PER_PAGE)
-    query = "&".join(f"{k}={v}" for k, v in (("state", state), ("team", team)) if v)
+    chosen = PairingFilter.requested(tournament, request.GET)
+    found = Paginator(selectors.jobs_of(tournament, state=chosen.state, team=chosen.team), PER_PAGE)
     page, own = found.get_page(request.GET.get("page")), own_team(request, tournament)
     context = {
         "page": page,
         "pairings": (PairingRow(job, own) for job in page),  # not loaded if results are hidden
-        "query": query,
-        "state": state,
-        "states": JobState.choices,
+        "filter": chosen,
         "own_team": own,
     }
     return render_tab(request, tournament, "jobs", "tournaments/jobs.html", **context)
