@@ -15,6 +15,8 @@ from tournament.domain.tournaments.models import Entry, Job, Match, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import public_jobs
 
+_NEWEST_FIRST = ("-finished_at", "-pk")
+
 
 def matches_with_teams() -> QuerySet[Match]:
     """Return matches with their tournament, teams, submissions and faults."""
@@ -22,6 +24,12 @@ def matches_with_teams() -> QuerySet[Match]:
     replaced = ("first_replaced__agent", "second_replaced__agent")
     found = Match.objects.select_related(*(f"job__{name}" for name in (*related, *replaced)))
     return found.defer("job__spec", "job__former", "job__hosts").prefetch_related("faults")
+
+
+def jobs_with_results(condition: Q, *, with_hidden: bool) -> QuerySet[Job]:
+    """Return the finished jobs that meet a `condition` on their entries or their tournament."""
+    # A filter on `state` would make SQLite scan all finished jobs in order of time.
+    return Job.objects.filter(condition, Q() if with_hidden else public_jobs(), outcome__gt="")
 
 
 class MatchList(Sequence[Match]):
@@ -39,20 +47,17 @@ class MatchList(Sequence[Match]):
         team: Team | None = None,
         tournament: Tournament | None = None,
     ) -> None:
-        jobs = Job.objects.filter(Q() if with_hidden else public_jobs())
-        jobs = jobs.order_by("-finished_at", "-pk")
         if team or tournament:
-            # A filter on `state` would make SQLite scan all finished jobs in order of time.
             entries = Entry.objects.filter(team=team).values("pk")
-            self._jobs = self._counted = jobs.filter(
-                Q(first__in=entries) | Q(second__in=entries) if team else Q(),
-                Q(tournament=tournament) if tournament else Q(),
-                outcome__gt="",
-            )
+            wanted = Q(first__in=entries) | Q(second__in=entries) if team else Q()
+            wanted &= Q(tournament=tournament) if tournament else Q()
+            jobs = jobs_with_results(wanted, with_hidden=with_hidden)
+            self._jobs = self._counted = jobs.order_by(*_NEWEST_FIRST)
         else:
             # Both select the same jobs. The first reads the index `job_latest`, which needs no
             # sorting, and the second reads `job_by_tournament`, which skips other courses.
-            done = jobs.filter(state=JobState.DONE)
+            jobs = Job.objects.filter(Q() if with_hidden else public_jobs())
+            done = jobs.filter(state=JobState.DONE).order_by(*_NEWEST_FIRST)
             self._jobs = done.filter(tournament__course=course)
             self._counted = done.filter(tournament__in=course.tournaments.values("pk"))
 

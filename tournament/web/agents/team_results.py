@@ -31,16 +31,18 @@ class MatchResult:
     is_forfeit: bool
 
     @property
+    def lead(self) -> int | None:
+        """The score from the team's side, or None if a ruling has replaced it."""
+        if self.match.ruling:
+            return None
+        return self.match.score if self.side == "red" else -self.match.score
+
+    @property
     def score(self) -> str:
-        """The score from the team's side, or "" if a ruling has replaced it."""
-        score = self.match.score if self.side == "red" else -self.match.score
-        return (
-            ""
-            if self.match.ruling
-            else f"{score:+}".replace("-", "\N{MINUS SIGN}")
-            if score
-            else "0"
-        )
+        """The `lead` with its sign, or "" if there is none."""
+        if self.lead is None:
+            return ""
+        return f"{self.lead:+}".replace("-", "\N{MINUS SIGN}") if self.lead else "0"
 
     @property
     def tag(self) -> str:
