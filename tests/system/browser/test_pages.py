@@ -36,6 +36,7 @@ PAGES = {
     "my-results": ("bob", "/my-team/results/"),
     "my-members": ("bob", "/my-team/members/"),
     "team": ("", "/teams/night-owls/"),
+    "team-matches": ("", "/teams/night-owls/matches/"),
     "report-ready": ("bob", "/agents/1/"),
     "report-rejected": ("eve", "/agents/2/"),
     "leaderboard": ("bob", "/leaderboard/"),

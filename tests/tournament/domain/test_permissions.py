@@ -77,6 +77,8 @@ ENDPOINTS = [
     Endpoint("/my-team/upload/", allow(S, M, I), "post"),
     Endpoint("/my-team/invite/", allow(S, M, I), "post"),
     Endpoint("/teams/{slug}/", allow(A, S, M, I)),
+    Endpoint("/teams/{slug}/matches/", allow(A, S, M, I)),
+    Endpoint("/teams/{slug}/matches/replays.zip", allow(A, S, M, I)),
     Endpoint("/teams/{slug}/give/", allow(T, I), "post"),
     Endpoint("/agents/{agent}/", allow(M, T, I)),
     Endpoint("/agents/{agent}/report/", allow(M, T, I)),

@@ -30,6 +30,7 @@ def readers(job, bobs_team, bob, eve, vic, ada, client_of):
     paths += [f"{run}teams/", "/my-team/", "/my-team/results/", "/", "/calendar.ics"]
     paths += [f"{API}{run}standings", f"{API}/matches/{match.pk}", f"{API}/teams/{bobs_team.slug}"]
     paths += [f"{API}/courses/first/deadlines"]
+    paths += [f"/teams/{bobs_team.slug}/matches/{query}" for query in ("", "?result=uncounted")]
     clients = {"visitor": Client()}
     for user in (bob, eve, vic, ada):
         clients[user.username] = client = client_of(user)

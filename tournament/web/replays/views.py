@@ -14,7 +14,6 @@ from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.core.files import store
-from tournament.domain.agents.file_names import spelt
 from tournament.domain.permissions import Resource, hidden_courses
 from tournament.domain.tournaments.models import Match
 from tournament.domain.tournaments.visibility import public_jobs
@@ -23,6 +22,7 @@ from tournament.results.replays.labels import labelled_file, labels_of
 from tournament.results.replays.models import Gif
 from tournament.web.common.access import requires
 from tournament.web.common.tournament_lookups import get_match, get_match_with_replay
+from tournament.web.replays.file_names import replay_name
 
 CACHE_IMMUTABLE = "public, max-age=31536000, immutable"
 _CACHE_IMAGE = "public, max-age=3600, immutable"
@@ -47,8 +47,7 @@ def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     match = get_match_with_replay(request, pk)
     data = labelled_file(match.replay_sha256, labels_of(match))
     response = HttpResponse(data, content_type="application/json")
-    name = spelt(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
-    response["Content-Disposition"] = content_disposition_header(True, f"{name}.json") or ""
+    response["Content-Disposition"] = content_disposition_header(True, replay_name(match)) or ""
     return response
 
 

@@ -46,7 +46,9 @@ PAGES = (
     *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
     *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
     *("/my-team/results/", "/my-team/submissions/", "/my-team/summary/", "/my-team/status/"),
-    *("/leaderboard.csv", "/my-team/statistics/", "/teams/night-owls/?tournament=tiny-cup"),
+    *("/my-team/statistics/", "/teams/night-owls/?tournament=tiny-cup"),
+    *("/leaderboard.csv", "/teams/night-owls/matches/", "/teams/night-owls/matches/replays.zip"),
+    "/teams/night-owls/matches/?tournament=tiny-cup",
     "/leaderboard/compare/?team=night-owls&team=early-birds",
 )
 
@@ -54,7 +56,8 @@ PAGES = (
 def fetch_text(client, address):
     content = client.get(address).getvalue()
     if address.endswith(".zip"):
-        content = zipfile.ZipFile(io.BytesIO(content)).read("data.json")
+        name = "matches.csv" if address.endswith("replays.zip") else "data.json"
+        content = zipfile.ZipFile(io.BytesIO(content)).read(name)
     return re.sub(r'csrfmiddlewaretoken" value="\w+', "", content.decode())
 
 
@@ -81,7 +84,8 @@ def as_runs_of_a_league(ada, team):
     Tournament.objects.filter(series=None).update(series=series, night=days[1])
     url = series.season_url
     queries = ("", "?sort=name", f"?column={grading.pk}", "?q=team")
-    return [*(url + one for one in queries), *(f"{url}{day}/{team.pk}/" for day in days)]
+    matches = f"/teams/{team.slug}/matches/?league={series.pk}"
+    return [*(url + one for one in queries), *(f"{url}{day}/{team.pk}/" for day in days), matches]
 
 
 def finish_gifs():
