@@ -36,17 +36,19 @@ class MatchList(Sequence[Match]):
     """A course's matches, newest pairing first. Only a slice of it is ever loaded.
 
     Every finished job has three matches, so counting and skipping need only the jobs. `team` and
-    `tournament` must belong to the course.
+    `tournament` must belong to the course. `matches` is the query that loads a slice.
     """
 
     def __init__(
         self,
         course: Course,
+        matches: QuerySet[Match],
         *,
         with_hidden: bool,
         team: Team | None = None,
         tournament: Tournament | None = None,
     ) -> None:
+        self._matches = matches
         if team or tournament:
             entries = Entry.objects.filter(team=team).values("pk")
             wanted = Q(first__in=entries) | Q(second__in=entries) if team else Q()
@@ -81,6 +83,6 @@ class MatchList(Sequence[Match]):
         first_job, skipped = divmod(start, MATCHES_PER_JOB)
         last_job = (stop - 1) // MATCHES_PER_JOB
         jobs = list(self._jobs.values_list("pk", flat=True)[first_job : last_job + 1])
-        found = matches_with_teams().filter(job__in=jobs).order_by()
+        found = self._matches.filter(job__in=jobs).order_by()
         ordered = sorted(found, key=lambda match: (jobs.index(match.job_id), match.number))
         return ordered[skipped : skipped + stop - start]

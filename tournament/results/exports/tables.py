@@ -32,7 +32,7 @@ from tournament.results.standings.columns import STANDINGS
 from tournament.results.standings.knockout import Knockout
 from tournament.results.standings.scoring import Scoring
 from tournament.results.standings.selectors import StandingsLine, standings
-from tournament.results.statistics.match_figures import measurements_of
+from tournament.results.statistics.match_figures import measurement_of, with_figures
 
 BATCH_SIZE = 500  # Jobs per query.
 
@@ -160,11 +160,10 @@ def _exported_matches(tournament: Tournament) -> Iterator[ExportedMatch]:
         jobs = {job.pk: job for job in batch}
         for job in batch:
             job.first, job.second = entries[job.first_id], entries[job.second_id]
-        matches = Match.objects.filter(job__in=jobs).order_by("job_id", "number")
-        faults, measurements = _faults(jobs), measurements_of(matches)
-        for match in matches:
+        faults = _faults(jobs)
+        for match in with_figures(Match.objects.filter(job__in=jobs)).order_by("job_id", "number"):
             match.job = jobs[match.job_id]
-            own = faults.get(match.pk, []), measurements.get(match.pk)
+            own = faults.get(match.pk, []), measurement_of(match)
             yield ExportedMatch(match, match.red, match.blue, *own)
 
 

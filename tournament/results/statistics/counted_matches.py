@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import NamedTuple
 
 from pacman_engine.match.analysis.measurement import Measurement
@@ -13,9 +14,9 @@ from tournament.domain.tournaments.rulings import ruled_winner
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings.aggregates import RESULT_FIELDS, VALID
 from tournament.results.standings.points import JobResult
+from tournament.results.standings.tournament_formats import rank_entries
+from tournament.results.team_matches import RANDOM_MAZES
 
-RANDOM_MAZES = "RANDOM"
-"""The name under which all mazes are counted that were generated for a single pairing."""
 _FORFEITS = ("fault", "void")
 _COLUMNS = (
     *("pk", "red_is_first", "layout_name", "winner", "end", "ruling", "score", "moves"),
@@ -70,6 +71,20 @@ class CountedTournament:
     tournament: Tournament
     entries: dict[int, Entry] = field(default_factory=dict)
     pairings: list[CountedPairing] = field(default_factory=list)
+
+    @cached_property
+    def ranks(self) -> dict[int, int]:
+        """The rank in the standings of each entry that has one."""
+        results = [one.result for one in self.pairings]
+        ranked = rank_entries(self.tournament, [*self.entries.values()], results)
+        return {one.key: one.rank for one in ranked if one.rank}
+
+    @property
+    def favoured(self) -> dict[int, int]:
+        """The order that an upset goes against. A knockout's ranks follow from its results."""
+        if self.tournament.is_knockout:
+            return {pk: self.entries[pk].number for pk in self.ranks}
+        return self.ranks
 
 
 def layout_group(name: str, listed: Sequence[str]) -> str:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from functools import partial
 
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 
 from pacman_engine.match.analysis.measurement import Measured, Measurement, fuel_record, measure
 from pacman_engine.match.replay import parse_replay, resimulate
@@ -26,10 +26,15 @@ def store_figures(measured: Iterable[tuple[int, Measured]]) -> None:
     MatchFigures.objects.bulk_create(rows, ignore_conflicts=True)
 
 
-def measurements_of(matches: QuerySet[Match] | Sequence[Match]) -> dict[int, Measurement]:
-    """Return the counts of those `matches` that have them, by match ID."""
-    rows = MatchFigures.objects.filter(match__in=matches).values_list("match", "counts")
-    return {pk: Measurement.of(counts) for pk, counts in rows}
+def with_figures(matches: QuerySet[Match]) -> QuerySet[Match]:
+    """Load the matches' counts in the same query, for `measurement_of`."""
+    return matches.annotate(counts=F("figures__counts"))
+
+
+def measurement_of(match: Match) -> Measurement | None:
+    """Return the counts of a match from `with_figures`, or None if it has not been counted."""
+    counts = vars(match)["counts"]
+    return Measurement.of(counts) if counts else None
 
 
 def count_next_batch(matches: QuerySet[Match], after: int = 0) -> int | None:

@@ -17,10 +17,9 @@ from pacman_engine.match.analysis.figures import HABITS, Habit
 from pacman_engine.rules import Rules
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import Entry, Tournament
-from tournament.results.statistics.highlights import Highlight
 from tournament.results.statistics.significance import Sample, repetition
 from tournament.results.statistics.stored_summaries import Summaries, load_summaries
-from tournament.results.statistics.summary import SIDES, Stored, Summary, TeamSummary
+from tournament.results.statistics.summary import SIDES, Stored, TeamSummary
 from tournament.results.statistics.sums import Outcomes, Ratio, Record, SlowestMove, add_up
 from tournament.results.statistics.upsets import Surprises, Upset
 
@@ -202,7 +201,3 @@ class Overview:
         """The upsets and circles of the newest tournament."""
         found = Surprises(*self._summaries[0]["surprises"])
         return found._replace(top_upsets=[Upset(*one) for one in found.top_upsets])
-
-
-def highlights_of(summary: Summary | None) -> list[Highlight]:
-    return [Highlight(*one) for one in summary["highlights"]] if summary else []

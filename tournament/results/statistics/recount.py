@@ -23,13 +23,12 @@ from tournament.results.replays.models import Gif
 from tournament.results.statistics.counted_matches import load_counted
 from tournament.results.statistics.match_figures import count_all, count_next_batch
 from tournament.results.statistics.models import Recount, StoredSummary
-from tournament.results.statistics.overview import highlights_of
 from tournament.results.statistics.stored_summaries import (
     event_counts,
     finished_job_counts,
     valid_rows,
 )
-from tournament.results.statistics.summary import VERSION, Summary, summarise
+from tournament.results.statistics.summary import VERSION, Summary, highlights_of, summarise
 
 KIND = "statistics"
 MAX_UNFINISHED = 2

@@ -13,8 +13,9 @@ from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.statistics.counted_matches import load_counted
+from tournament.results.statistics.highlights import Highlight, choose_highlights
 from tournament.results.statistics.models import StoredSummary
-from tournament.results.statistics.summary import VERSION, Summary, summarise
+from tournament.results.statistics.summary import VERSION, Summary, highlights_of, summarise
 
 MAX_JOBS_ON_DEMAND = 400
 """The jobs that one page may add up itself, if the background worker has not done so yet."""
@@ -82,3 +83,14 @@ def load_summaries(tournaments: Sequence[Tournament]) -> Summaries:
         for counted in load_counted(chosen) if chosen else ():
             found.by_tournament[counted.tournament.pk] = summarise(counted)
     return found
+
+
+def load_highlights(tournament: Tournament) -> list[Highlight]:
+    """Return an ended tournament's highlights. A large one has none while it is being recounted."""
+    with snapshot():
+        if row := valid_rows([tournament]).get(tournament.pk):
+            return highlights_of(row.document)
+        if finished_job_counts([tournament])[tournament.pk] > MAX_JOBS_ON_DEMAND:
+            return []
+        (counted,) = load_counted([tournament])
+        return choose_highlights(counted.pairings, counted.favoured)

@@ -19,14 +19,13 @@ from pacman_engine.match.analysis.figures import FIGURES, HABITS
 from pacman_engine.match.analysis.measurement import Measurement
 from tournament.results.ratings.bradley_terry import Fit, match_expectation
 from tournament.results.standings.points import JobResult
-from tournament.results.standings.tournament_formats import rank_entries
 from tournament.results.statistics.counted_matches import (
     CountedMatch,
     CountedPairing,
     CountedTournament,
     layout_group,
 )
-from tournament.results.statistics.highlights import choose_highlights
+from tournament.results.statistics.highlights import Highlight, choose_highlights
 from tournament.results.statistics.significance import Sample
 from tournament.results.statistics.sums import Outcomes, Ratio, Record, SlowestMove, add_up
 from tournament.results.statistics.upsets import find_surprises
@@ -79,16 +78,8 @@ class Summary(TypedDict):
 
 
 def summarise(counted: CountedTournament) -> Summary:
-    tournament, entries, pairings = counted.tournament, counted.entries, counted.pairings
-    results = [one.result for one in pairings]
-    ranks = {
-        one.key: one.rank
-        for one in rank_entries(tournament, [*entries.values()], results)
-        if one.rank
-    }
-    # A knockout's ranks follow from its results, so only its seeds can be upset.
-    favoured = {pk: entries[pk].number for pk in ranks} if tournament.is_knockout else ranks
-    adder = _Adder(counted, Fit(_wins_by_pair(results)))
+    pairings, ranks, favoured = counted.pairings, counted.ranks, counted.favoured
+    adder = _Adder(counted, Fit(_wins_by_pair([one.result for one in pairings])))
     for pairing in pairings:
         adder.add(pairing)
     matches = [match for pairing in pairings for match in pairing.matches]
@@ -106,6 +97,10 @@ def summarise(counted: CountedTournament) -> Summary:
         "surprises": find_surprises(pairings, favoured),
         "highlights": choose_highlights(pairings, favoured),
     }
+
+
+def highlights_of(summary: Summary) -> list[Highlight]:
+    return [Highlight(*one) for one in summary["highlights"]]
 
 
 def _as_text(value: object) -> str:

@@ -16,8 +16,8 @@ from pacman_engine.teams.faults import Side
 from tournament.domain.tournaments.models import Job, Match, Tournament
 from tournament.domain.tournaments.visibility import visible_jobs_of
 from tournament.results.standings.aggregates import COUNTED, COUNTS_FOR
-from tournament.results.statistics.counted_matches import RANDOM_MAZES
 from tournament.results.statistics.overview import Overview, TeamStatistics
+from tournament.results.team_matches import RANDOM_MAZES
 
 MAX_MATCHES = 200
 """A map shows at most this many of the newest matches."""

@@ -9,6 +9,7 @@ from tournament.core.plurals import counted
 from tournament.results.team_matches import Result, TeamMatches
 from tournament.web.agents.match_rows import KEY, match_rows
 from tournament.web.agents.replay_zip import size_problem
+from tournament.web.statistics import text
 
 PER_PAGE = 60  # a multiple of a pairing's three matches
 
@@ -29,7 +30,7 @@ class MatchListCard:
 
     @property
     def title(self) -> str:
-        return f"{self.counts.matches:,} {'match' if self.counts.matches == 1 else 'matches'}"
+        return text.matches(self.counts.matches)
 
     @property
     def record(self) -> str:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from itertools import batched
-from typing import Any, BinaryIO
+from typing import BinaryIO, NamedTuple
 from zipfile import ZIP_DEFLATED, ZipFile
 
 from django.conf import settings
 
 from tournament.core.files import store
+from tournament.results.exports.rows import Columns, Rows, columns_of_part
 from tournament.results.exports.tables import as_csv
 from tournament.results.replays.labels import labelled_file, labels_of
 from tournament.results.team_matches import MatchCounts, TeamMatches
@@ -39,43 +40,56 @@ def size_problem(counts: MatchCounts) -> str:
     return ""
 
 
+class _Listed(NamedTuple):
+    """A row of the index. `replay` is "included", "pruned" or "missing"."""
+
+    row: MatchRow
+    replay: str
+    file: str = ""
+
+
+_MATCH_COLUMNS: Columns[MatchRow] = {
+    "tournament": lambda row: row.job.tournament.name,
+    "job": lambda row: row.job.pk,
+    "number": lambda row: row.match.number,
+    "finished_at": lambda row: (
+        row.job.finished_at and row.job.finished_at.isoformat("T", "seconds")
+    ),
+    "opponent": lambda row: row.pairing.opponent.name,
+    "submission": lambda row: row.version,
+    "layout": lambda row: row.match.layout_name,
+    "colour": lambda row: row.outcome.side,
+    "result": lambda row: row.outcome.result,
+    "score": lambda row: row.outcome.lead,
+    "forfeited": lambda row: int(row.outcome.is_forfeit and not row.match.ruling),
+    "ruling": lambda row: row.match.ruling,
+    "not_counted": lambda row: row.uncounted_reason,
+    "url": lambda row: settings.SITE_URL + row.match.get_absolute_url(),
+}
+_INDEX_COLUMNS: Columns[_Listed] = {
+    **columns_of_part(_MATCH_COLUMNS, lambda one: one.row),
+    "replay": lambda one: one.replay,
+    "file": lambda one: one.file,
+}
+
+
 def write_replay_zip(file: BinaryIO, selection: TeamMatches) -> None:
-    index = []
+    batches = batched(selection.newest_first().values_list(*KEY), _BATCH_SIZE, strict=False)
     with ZipFile(file, "w", ZIP_DEFLATED) as archive:
-        for keys in batched(selection.newest_first().values_list(*KEY), _BATCH_SIZE, strict=False):
-            for row in match_rows(selection, keys):
-                index.append(_describe(row) | _add_replay(archive, row))
-        archive.writestr(INDEX, "".join(as_csv(index)))
+        added = (
+            _add_replay(archive, row) for keys in batches for row in match_rows(selection, keys)
+        )
+        archive.writestr(INDEX, "".join(as_csv(Rows(_INDEX_COLUMNS, added))))
 
 
-def _add_replay(archive: ZipFile, row: MatchRow) -> dict[str, str]:
-    """Add the match's replay if it still exists, and return the index's columns about it."""
+def _add_replay(archive: ZipFile, row: MatchRow) -> _Listed:
+    """Add the match's replay if it still exists."""
     if row.job.pruned_after_days:
-        return {"replay": "pruned", "file": ""}
+        return _Listed(row, "pruned")
     try:
         data = labelled_file(row.match.replay_sha256, labels_of(row.match))
     except store.Missing:
-        return {"replay": "missing", "file": ""}
+        return _Listed(row, "missing")
     name = replay_name(row.match)
     archive.writestr(name, data)
-    return {"replay": "included", "file": name}
-
-
-def _describe(row: MatchRow) -> dict[str, Any]:
-    match, job, outcome = row.match, row.job, row.outcome
-    return {
-        "tournament": job.tournament.name,
-        "job": job.pk,
-        "number": match.number,
-        "finished_at": job.finished_at and job.finished_at.isoformat(timespec="seconds"),
-        "opponent": row.pairing.opponent.name,
-        "submission": row.version,
-        "layout": match.layout_name,
-        "colour": outcome.side,
-        "result": outcome.result,
-        "score": outcome.lead,
-        "forfeited": int(outcome.is_forfeit and not match.ruling),
-        "ruling": match.ruling,
-        "not_counted": row.uncounted_reason,
-        "url": settings.SITE_URL + match.get_absolute_url(),
-    }
+    return _Listed(row, "included", name)

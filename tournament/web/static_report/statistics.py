@@ -11,9 +11,9 @@ from tournament.domain.tournaments.models import Entry, Match
 from tournament.domain.tournaments.rulings import result_for
 from tournament.results.statistics import team_maps
 from tournament.results.statistics.counted_matches import layout_group, load_counted
-from tournament.results.statistics.overview import Overview, TeamStatistics, highlights_of
+from tournament.results.statistics.overview import Overview, TeamStatistics
 from tournament.results.statistics.stored_summaries import Summaries, valid_rows
-from tournament.results.statistics.summary import summarise
+from tournament.results.statistics.summary import highlights_of, summarise
 from tournament.web.static_report.contents import Contents
 from tournament.web.static_report.match_files import MatchFiles, team_page
 from tournament.web.statistics.audience import Audience

@@ -12,8 +12,7 @@ from tournament.core.plurals import counted
 from tournament.domain.tournaments.models import Match, Tournament
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.statistics.highlights import Highlight, Kind
-from tournament.results.statistics.overview import highlights_of
-from tournament.results.statistics.stored_summaries import load_summaries
+from tournament.results.statistics.stored_summaries import load_highlights
 from tournament.web.statistics.links import Links, SiteLinks
 from tournament.web.statistics.result_cards import standing
 
@@ -77,8 +76,7 @@ def site_highlights(tournament: Tournament) -> list[HighlightCard]:
     """Return the highlights once the reader sees the final results, and queue missing GIFs."""
     if not tournament.visibility.is_final:
         return []
-    summary = load_summaries([tournament]).by_tournament.get(tournament.pk)
-    return highlight_cards(tournament, highlights_of(summary), SiteLinks({}), _site_image)
+    return highlight_cards(tournament, load_highlights(tournament), SiteLinks({}), _site_image)
 
 
 def _site_image(match: Match) -> Image:

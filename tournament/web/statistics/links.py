@@ -51,7 +51,7 @@ class SiteLinks:
 
     def match_list(self, team: TeamStatistics, **filters: str) -> str:
         query = urlencode({**self.scope, "submission": team.version, **filters})
-        return f"{team.team.get_absolute_url()}matches/?{query}"
+        return f"{reverse('agents:team_matches', args=[team.team.slug])}?{query}"
 
     def examples(self, team: TeamStatistics, text: str, **filters: str) -> list[Link]:
         return [Link(text, self.match_list(team, **filters))]

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 
 from pacman_engine.match.analysis.figures import Habit
 from tournament.core.plurals import counted
-from tournament.results.statistics.counted_matches import RANDOM_MAZES
 from tournament.results.statistics.findings import Weakness
 from tournament.results.statistics.overview import Overview
 from tournament.results.statistics.sums import Record
+from tournament.results.team_matches import RANDOM_MAZES
 
 DASH = "\N{EN DASH}"
 

@@ -19,6 +19,7 @@ from tournament.pipeline.job_specs import spec_of
 from tournament.pipeline.planning import job_creation
 from tournament.results.replays.models import Gif
 from tournament.results.standings.selectors import standings
+from tournament.results.statistics.models import MatchFigures
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.database]
 
@@ -81,6 +82,9 @@ def test_copied_results_have_the_same_standings_faults_and_gifs(finish_work):
         for one in (first, second)
     ]
     assert digests[0] == digests[1]
+    figures = MatchFigures.objects.order_by("match__digest").values_list("counts", "maps")
+    original, copied = (list(figures.filter(match__job__tournament=one)) for one in (first, second))
+    assert copied == original != []
     gifs = Gif.objects.filter(match__job__tournament=second)
     assert sorted((gif.state, store.has(gif.sha256)) for gif in gifs) == [
         (WorkState.DONE, True),

@@ -7,6 +7,7 @@ from django.core.management import call_command
 
 from tests.tournament.factories import add_agent, make_teams
 from tests.tournament.pipeline.real_tournament import started_tournament
+from tests.tournament.results.statistics.recorded import run_recounts
 from tests.tournament.simulated_term import HOUR, make_baselines, play_to_completion, update_ratings
 from tournament.classroom.disputes.services import apply_ruling
 from tournament.core.background import work, work_queue
@@ -148,6 +149,7 @@ def test_only_its_members_are_told_that_a_team_is_unranked(rivals, anonymous, cl
 
 def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkeypatch):
     cup = play_and_rate([*rivals, *make_teams(2)])
+    run_recounts()
     monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
     assert "2 likely 1\N{EN DASH}3 Early Birds" in text(anonymous, cup.get_absolute_url())
     assert "Night Owls 1 1\N{EN DASH}2" in text(anonymous, "/leaderboard/statistics/")

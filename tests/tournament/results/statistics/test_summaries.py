@@ -1,22 +1,30 @@
 """Tests that statistics equal the replays, and follow corrections, visibility and pruning."""
 
 from collections import Counter
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 from django.utils import timezone
 
-from pacman_engine.match.analysis.figures import HABITS
+from pacman_engine.match.analysis.figures import FIGURES, HABITS
+from pacman_engine.match.analysis.measurement import Measurement
 from tests.pacman_engine.match.analysis.independent_count import count_side
 from tests.tournament.built_once import built_once
-from tests.tournament.factories import add_agent, make_teams
+from tests.tournament.factories import add_agent, make_teams, make_tournament
+from tests.tournament.pipeline.real_tournament import (
+    make_builtin_teams,
+    run_master,
+    started_tournament,
+)
 from tests.tournament.results.statistics.recorded import (
     recorded_tournament,
     replay_of,
     run_recounts,
     sides_of,
 )
+from tournament.classroom import retention
 from tournament.classroom.disputes.services import apply_ruling
+from tournament.classroom.series.models import Series
 from tournament.core.files import store
 from tournament.domain.agents.models import Team
 from tournament.domain.tournaments.models import HIDDEN, Job, Match, Tournament
@@ -27,6 +35,7 @@ from tournament.results.standings.selectors import standings
 from tournament.results.statistics import match_figures, recount, stored_summaries, team_maps
 from tournament.results.statistics.models import MatchFigures, Recount
 from tournament.results.statistics.overview import Overview
+from tournament.results.statistics.summary import SIDES
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -215,3 +224,31 @@ def test_random_mazes_are_one_layout_whose_map_shows_one_maze():
     for team in teams:
         (one,) = drawn(found, team, "RANDOM")
         assert (one.matches, one.layout.name in ("even", "RANDOM2")) == (1, False)
+
+
+def test_a_result_is_counted_when_it_is_validated_as_its_replay_would_be(runtime_image):
+    started_tournament(make_builtin_teams("baseline", "greedy"), length=200)
+    run_master(workers=1)
+    stored = list(MatchFigures.objects.order_by("pk").values())
+    for match in Match.objects.all():
+        counts = Measurement.of(match.figures.counts)
+        expected = count_side(replay_of(match), "red")[0]
+        assert counts.figures_of("red") == {key: expected[key] for key in FIGURES}
+        assert counts.times[0].slowest > 0
+    MatchFigures.objects.all().delete()
+    match_figures.count_all(Match.objects.all())
+    assert list(MatchFigures.objects.order_by("pk").values()) == stored
+
+
+def test_matches_are_counted_before_their_replays_expire(old, course, settings, time_machine):
+    league = Series.objects.create(course=course, name="League", at="02:00")
+    Tournament.objects.update(series=league, night=timezone.localdate())
+    make_tournament("Next", state="finished", series=league, night=date.max)
+    replays = {match.pk: replay_of(match) for match in Match.objects.filter(faults=None)}
+    settings.RETENTION_DAYS = 30
+    time_machine.move_to(timezone.now() + timedelta(days=40))
+    assert retention.apply(timezone.now()).matches == 18
+    found = overview(old)
+    deaths = sum(count_side(one, side)[0]["deaths"] for one in replays.values() for side in SIDES)
+    assert sum(one.record.deaths for one in found.teams) == deaths > 0
+    assert drawn(found, found.teams[0].team, "even")[0].matches == 6

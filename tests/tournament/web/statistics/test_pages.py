@@ -16,7 +16,7 @@ from tournament.classroom.disputes.services import apply_ruling
 from tournament.classroom.series.models import Series
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
 from tournament.pipeline.controls import set_visibility
 from tournament.results.replays.models import Gif
 from tournament.results.statistics.models import MatchFigures
@@ -80,6 +80,9 @@ def test_a_highlight_has_a_gif_and_opens_at_its_deciding_move(cup, anonymous):
 
 
 def test_a_highlight_goes_with_its_result(cup, anonymous, ada):
+    other = Match.objects.exclude(job=cup.comeback.job).first()
+    apply_ruling(match=other, ruling="annulled", reason="Test", actor=ada)
+    assert page(anonymous, CUP).xpath("//*[@id='highlights']")
     apply_ruling(match=cup.comeback, ruling="draw", reason="Test", actor=ada)
     assert not page(anonymous, CUP).xpath("//*[@id='highlights']")
 
@@ -137,6 +140,16 @@ def test_every_link_of_the_cards_works_and_names_stay_text(cup, client_of, bob):
         links |= {(TEAM if link[0] == "?" else "") + link.partition("#")[0] for link in found}
     assert len(links) > 10
     assert {link for link in links if client.get(link).status_code != 200} == set()
+
+
+def test_each_bar_counts_the_matches_that_it_links_to(cup, anonymous, ada):
+    apply_ruling(match=cup.comeback, ruling="draw", reason="Test", actor=ada)
+    bars = page(anonymous, TEAM).xpath("//*[@id='results']//dl/div")
+    assert len(bars) == 4
+    for bar in bars:
+        counts = anonymous.get(bar.xpath("string(.//a/@href)")).context["card"].counts
+        shown = re.findall(r"\d+", bar.xpath("string(dd)"))[:3]
+        assert [*map(int, shown)] == [counts.won, counts.drawn, counts.lost]
 
 
 def league(course, teams, runs):

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
-from functools import partial
 from typing import Any, cast
 
 from django.http import Http404, HttpRequest, HttpResponse
@@ -12,7 +10,6 @@ from ninja import Field, Query, Router, Schema
 from pydantic import create_model
 
 from pacman_engine.match.analysis.figures import FIGURES
-from pacman_engine.match.analysis.measurement import Measurement
 from pacman_engine.match.replay import End, Winner
 from pacman_engine.teams.faults import Side
 from tournament.domain.agents.models import Team
@@ -27,7 +24,7 @@ from tournament.domain.tournaments import models
 from tournament.domain.tournaments.labels import fault_label
 from tournament.domain.tournaments.match_list import MatchList, matches_with_teams
 from tournament.domain.tournaments.rulings import counts_for
-from tournament.results.statistics.match_figures import measurements_of
+from tournament.results.statistics.match_figures import measurement_of, with_figures
 from tournament.web.api.access import BearerToken
 from tournament.web.api.match_documents import MatchLogs, MatchReplay, match_logs, replay_response
 from tournament.web.api.pagination import Page, PageQuery, paginate
@@ -135,19 +132,19 @@ def list_matches(request: HttpRequest, course: str, query: Query[MatchQuery]) ->
     """
     matches = MatchList(
         course_of(request),
+        with_figures(matches_with_teams()),
         with_hidden=may(request, Resource.STAFF),
         team=_team(request, query.team) if query.team else None,
         tournament=_tournament(request, query.tournament) if query.tournament else None,
     )
-    return paginate(request, query, matches, partial(_describe_all, request))
+    return paginate(request, query, matches, lambda page: [_describe(request, m) for m in page])
 
 
 @router.get("/matches/{int:id}", auth=BearerToken(Resource.REPLAY), response=Match)
 def get_match(request: HttpRequest, id: int) -> Match:
     """Return a tournament match."""
-    return _describe_all(
-        request, [tournament_lookups.get_match(request, id, matches_with_teams())]
-    )[0]
+    matches = with_figures(matches_with_teams())
+    return _describe(request, tournament_lookups.get_match(request, id, matches))
 
 
 @router.get("/matches/{int:id}/replay", auth=BearerToken(Resource.REPLAY), response=MatchReplay)
@@ -179,13 +176,8 @@ def _tournament(request: HttpRequest, slug: str) -> models.Tournament:
     return tournament_lookups.get_tournament_with_results(request, slug)
 
 
-def _describe_all(request: HttpRequest, matches: Sequence[models.Match]) -> list[Match]:
-    measurements = measurements_of(matches)
-    return [_describe(request, match, measurements.get(match.pk)) for match in matches]
-
-
-def _describe(request: HttpRequest, match: models.Match, measurement: Measurement | None) -> Match:
-    job = match.job
+def _describe(request: HttpRequest, match: models.Match) -> Match:
+    job, measurement = match.job, measurement_of(match)
     entries = {Side.RED: match.red, Side.BLUE: match.blue}
     has_replay = not job.pruned_after_days
     shows_reasons = may_read_reason(request.user, match.red.team, match.blue.team)
