@@ -21,17 +21,17 @@ from tournament.results.statistics.significance import (
     imbalance,
     p_value,
 )
-from tournament.results.statistics.sums import Outcomes, Record
+from tournament.results.statistics.sums import Outcomes, Record, add_up
 
 RISK = 0.05
 _QUESTIONS_ABOUT_ALL = 5  # weak layouts, colour, first move, draws and forfeits
-_QUESTIONS_ABOUT_A_TEAM = 2  # weak layouts and colour
-_MATCHES_PER_LAYOUT = 2  # in one pairing
+_QUESTIONS_ABOUT_A_TEAM = 3  # weak layouts, colour and the layouts of its forfeits
+_MAX_PAIRING_EFFECT = 5 / 3  # if a pairing's two matches on one layout always end alike
 
 
 def _is_finding(z: float, tests: int) -> bool:
     """Return True if luck would rarely give one of this many one-sided `tests` such a result."""
-    return p_value(z) * tests <= RISK
+    return p_value(z) <= RISK * (1 / tests)
 
 
 class Weakness(NamedTuple):
@@ -88,17 +88,35 @@ def has_advantage(overview: Overview, wins: int, losses: int) -> bool:
     return _is_finding(imbalance(wins, losses, overview.repetition), 2 * _QUESTIONS_ABOUT_ALL)
 
 
+def _excess(part: tuple[int, int], whole: tuple[int, int], repetition: float) -> float:
+    """Return by how many standard errors a part of `(matches, events)` has more than its share."""
+    rate, others = whole[1] / whole[0], whole[0] - part[0]
+    rest = Trials(others, whole[1] - part[1], rate * others)
+    return deviation(Trials(*part, rate * part[0]), rest, repetition * _MAX_PAIRING_EFFECT)
+
+
+def failing_layouts(team: TeamStatistics) -> list[str]:
+    """Return the layouts on which a team mostly forfeits, if it clearly does so less elsewhere.
+
+    They are tested as one group, because an error that depends on a layout's size hits several
+    layouts, each with few matches. Any subset could have been that group.
+    """
+    failing = {name: one for name, one in team.layouts.items() if 2 * one.forfeited > one.matches}
+    if not failing:
+        return []
+    part, whole = add_up(Record, failing.values()), team.record
+    z = _excess((part.matches, part.forfeited), (whole.matches, whole.forfeited), team.repetition)
+    subsets = 2 ** len(team.layouts)
+    return list(failing) if z > 0 and _is_finding(z, _QUESTIONS_ABOUT_A_TEAM * subsets) else []
+
+
 def prone_layouts(overview: Overview, count: Callable[[Outcomes], int]) -> list[str]:
     """Return the layouts that clearly give more draws or forfeits than the rest, clearest first."""
-    total, found = overview.total, {}
-    rate = count(total) / total.matches
-    for name, own in overview.layouts.items():
-        others = total.matches - own.matches
-        found[name] = deviation(
-            Trials(own.matches, count(own), rate * own.matches),
-            Trials(others, count(total) - count(own), rate * others),
-            overview.repetition * _MATCHES_PER_LAYOUT,
-        )
+    whole, inflation = (overview.total.matches, count(overview.total)), overview.repetition
+    found = {
+        name: _excess((own.matches, count(own)), whole, inflation)
+        for name, own in overview.layouts.items()
+    }
     tests = _QUESTIONS_ABOUT_ALL * len(found)
     prone = (name for name, z in found.items() if z > 0 and _is_finding(z, tests))
     return sorted(prone, key=lambda name: -found[name])

@@ -98,13 +98,19 @@ def _candidates(
 
     def highlight(kind: Kind) -> Highlight:
         places = ranks.get(winner), ranks.get(loser)
-        return Highlight(kind, match.pk, pairing.pk, margin, *story, *places)
+        return Highlight(kind, match.pk, pairing.pk, margin, *story[:3], *places)
 
     if story.deficit >= MIN_DEFICIT and suspense >= 1 / 3:
         yield story.deficit * suspense, highlight(Kind.COMEBACK)
     gap = ranks[winner] - ranks[loser] if winner in ranks and loser in ranks else 0
     is_upset = gap >= max(2, MIN_UPSET_GAP * len(ranks)) and food >= MIN_FOOD
-    if is_upset and winner not in doubtful and winner_first(pairing) == (winner, loser):
+    is_lively = story.last_score >= match.moves / 2
+    if (
+        is_upset
+        and is_lively
+        and winner not in doubtful
+        and winner_first(pairing) == (winner, loser)
+    ):
         yield gap * (1 + suspense), highlight(Kind.UPSET)
     is_close = margin <= max(2, MAX_CLOSE_MARGIN * food) and min(food, conceded) >= MIN_FOOD
     if is_close and story.lead_changes >= MIN_LEAD_CHANGES and suspense >= 1 / 2:

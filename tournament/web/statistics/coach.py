@@ -8,7 +8,7 @@ from functools import cached_property
 
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.plurals import counted
+from tournament.core.plurals import counted, listed
 from tournament.results.statistics import findings
 from tournament.results.statistics.overview import MIN_MATCHES_FOR_STYLE, Overview, TeamStatistics
 from tournament.results.statistics.sums import Record, add_up
@@ -28,7 +28,7 @@ from tournament.web.statistics.text import (
     weakness_text,
 )
 
-_MAX_WEAKNESSES = 2
+_MAX_WEAKNESSES, _MAX_LISTED = 2, 3
 _TIMEOUTS = (FaultKind.MOVE_TIME, FaultKind.WARNINGS, FaultKind.TOTAL_TIME)
 _RESULT_KEY = (("Won", "good"), ("Drawn", "quiet"), ("Lost", "lost"), ("Forfeited", "bad"))
 
@@ -103,11 +103,13 @@ class Coach:
             other = "as red" if colour.name == "blue" else "as blue"
             sentences.append(weakness_text(colour, f"as {colour.name}", other))
             links += self.links.examples(own, f"Matches as {colour.name}", colour=colour.name)
-        sentences = sentences or ["These matches show no clear weakness on a layout or a colour."]
-        if forfeits := own.record.forfeited:
-            sentences.append(f"It forfeited {forfeits:,} of its {matches(own.record.matches)}.")
+        failing = findings.failing_layouts(own)
+        if not (sentences or failing):
+            sentences.append("These matches show no clear weakness on a layout or a colour.")
+        if own.record.forfeited:
+            sentences.append(self._forfeits_text(failing))
             links += self.links.examples(own, "Forfeited matches", result="forfeited")
-        weak = {one.name for one in self.weak_layouts}
+        weak = {*failing, *(one.name for one in self.weak_layouts)}
         colours = [
             self._bar(
                 f"As {side}", record, own.colours, bool(colour and colour.name == side), colour=side
@@ -127,6 +129,18 @@ class Coach:
             key=_RESULT_KEY,
             links=links,
             note="Matches won, drawn and lost. A few losses can be luck, and are no weakness.",
+        )
+
+    def _forfeits_text(self, failing: list[str]) -> str:
+        own = self.own
+        if not failing:
+            return f"It forfeited {own.record.forfeited:,} of its {matches(own.record.matches)}."
+        part = add_up(Record, (own.layouts[name] for name in failing))
+        rest = own.record.without(part)
+        return (
+            f"Its errors depend on the layout: it forfeited {part.forfeited:,} of"
+            f" {matches(part.matches)} on {listed([*map(layout_label, failing)], _MAX_LISTED)},"
+            f" but {rest.forfeited:,} of {rest.matches:,} elsewhere."
         )
 
     def _bar(

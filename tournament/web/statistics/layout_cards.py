@@ -18,7 +18,7 @@ from tournament.web.statistics.text import layout_label, matches, weak_layout_te
 
 MAX_LAYOUTS = 16
 _MAX_NAMED = 3
-_SHADES = (0.5, 1.25, 2.0)  # standard errors
+_SHADES = (1.0, 2.0, 2.75)  # standard errors
 
 
 class GridCell(NamedTuple):
@@ -152,8 +152,18 @@ def _ranking_text(overview: Overview) -> str:
     best = f"{found.overall.team} has the best share of match points"
     if not found.without:
         return f"{best}, and no team passes it if any one layout is left out."
-    changes = [f"{one.team} without {layout_label(name)}" for name, one in found.without.items()]
-    return f"{best}, but would be passed by {listed(changes, _MAX_NAMED)}."
+    rivals = listed(sorted({one.team.name for one in found.without.values()}), _MAX_NAMED)
+    return (
+        f"{best}, but leaving out one layout puts {rivals} ahead"
+        f" in {len(found.without)} of {len(overview.layouts):,} cases."
+    )
+
+
+def _outcomes_text(own: Outcomes) -> str:
+    parts = [
+        f"{n:,} {word}" for n, word in ((own.drawn, "drawn"), (own.forfeited, "forfeited")) if n
+    ]
+    return f"{', '.join(parts) or 0} of {own.matches:,}"
 
 
 def layouts_card(audience: Audience) -> Card:
@@ -173,7 +183,7 @@ def layouts_card(audience: Audience) -> Card:
     bars = [
         Bar(
             label,
-            f"{own.drawn:,} drawn, {own.forfeited:,} forfeited, {own.matches:,} played",
+            _outcomes_text(own),
             segments([(own.drawn, "plain"), (own.forfeited, "bad")], own.matches),
             is_finding=is_prone,
         )

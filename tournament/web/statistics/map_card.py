@@ -11,11 +11,10 @@ from typing import NamedTuple
 
 from pacman_engine.layout import Cell
 from pacman_engine.teams.faults import Side
-from tournament.core.plurals import counted
 from tournament.results.statistics.team_maps import TeamMap
 from tournament.web.layouts.svg import CELL, Drawing
 from tournament.web.statistics.links import Link, Links
-from tournament.web.statistics.text import matches
+from tournament.web.statistics.text import matches, number_of, times
 
 _SHADES, _MAX_LISTED, _MAX_EXAMPLES = 5, 3, 3
 
@@ -77,7 +76,7 @@ class MapPicture:
         if not deaths:
             return f"In {where}, it was never eaten."
         cell, number = deaths.most_common(1)[0]
-        text = f"In {where}, it was eaten {counted(deaths.total(), 'time')}"
+        text = f"In {where}, it was eaten {times(deaths.total())}"
         if number == 1:
             return f"{text}." if len(deaths) == 1 else f"{text}, each time on another cell."
         share = "always" if len(deaths) == 1 else f"{number:,} of them"
@@ -86,7 +85,8 @@ class MapPicture:
     @property
     def busiest(self) -> str:
         cells = (
-            f"{cell}, {counted(n, 'move')}" for cell, n in self.map.visits.most_common(_MAX_LISTED)
+            f"{cell}, {number_of(n, 'move')}"
+            for cell, n in self.map.visits.most_common(_MAX_LISTED)
         )
         return f"Most visited cells: {'; '.join(cells)}."
 
@@ -98,7 +98,7 @@ class MapPicture:
             examples = sorted(self.map.examples[cell], reverse=True)
             links = (Link(f"move {e.move}", self.links.watch(e.match, e.move)) for e in examples)
             shown = [link for link in links if link.url][:_MAX_EXAMPLES]
-            found.append((f"Eaten {counted(number, 'time')} on {cell}", shown))
+            found.append((f"Eaten {times(number)} on {cell}", shown))
         return found
 
 

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from django.contrib.humanize.templatetags.humanize import ordinal
 from django.utils.text import Truncator
 
-from tournament.core.plurals import counted, listed
+from tournament.core.plurals import listed
 from tournament.domain.tournaments.labels import end_label, fault_label
 from tournament.domain.tournaments.models import Tournament
 from tournament.web.statistics.audience import Audience
 from tournament.web.statistics.cards import Bar, Card, segments
-from tournament.web.statistics.text import DASH, matches
+from tournament.web.statistics.text import DASH, matches, number_of, times
 
 _MAX_TEAMS, _MAX_NAME = 8, 16
 
@@ -46,7 +46,9 @@ def upsets_card(audience: Audience) -> Card | None:
     if not found.decided:
         return None
     underdog = "lower seed" if tournament.is_knockout else "lower-ranked team"
-    finding = f"The {underdog} won {found.upsets:,} of {counted(found.decided, 'decided pairing')}."
+    finding = (
+        f"The {underdog} won {found.upsets:,} of {number_of(found.decided, 'decided pairing')}."
+    )
     if found.circles:
         groups = f"{found.circles:,} groups" if found.circles > 1 else "One group"
         finding += f" {groups} of three teams beat each other in a circle."
@@ -58,7 +60,7 @@ def upsets_card(audience: Audience) -> Card | None:
             f"{teams[one.winner]} ({standing(tournament, one.winner_rank)}) beat"
             f" {teams[one.loser]} ({standing(tournament, one.loser_rank)})",
             f"{one.wins}{DASH}{one.losses}{' with a forfeit' * one.has_forfeit},"
-            f" {counted(one.gap, 'place')} apart",
+            f" {number_of(one.gap, 'place')} apart",
             segments([(one.gap, "plain")], widest),
             audience.links.pairing(one.job),
         )
@@ -102,9 +104,9 @@ def endings_card(audience: Audience) -> Card:
     if total.forfeited:
         kind, number = overview.faults.most_common(1)[0] if overview.faults else ("", 0)
         finding = f"Agents' errors ended {total.forfeited:,} of {matches(total.matches)}."
-        finding += f" An agent {fault_label(kind)} {counted(number, 'time')}." if number else ""
+        finding += f" An agent {fault_label(kind)} {times(number)}." if number else ""
     more = len(failing) - _MAX_TEAMS
-    note = f"The standings show the forfeits of {counted(more, 'more team')}." if more > 0 else ""
+    note = f"The standings show the forfeits of {number_of(more, 'more team')}." if more > 0 else ""
     return Card(
         "endings", "How matches end", finding, [ends, teams] if teams else [ends], note=note
     )

@@ -45,10 +45,15 @@ class Axis:
     is_logarithmic: bool = False
 
     @classmethod
-    def linear(cls, title: str, highest: float, format: Callable[[float], str]) -> Axis:
+    def linear(cls, title: str, values: Sequence[float], format: Callable[[float], str]) -> Axis:
+        """Return an axis with round ticks. It starts at 0 unless that would crowd the values."""
+        high = max(values)
+        low = min(values) if high > min(values) > high / 2 else 0
         steps = (one * 10.0**power for power in count(-2) for one in (1, 2, 5))
-        step = next(one for one in steps if highest <= one * _MAX_TICKS)
-        return cls(title, [n * step for n in range(max(1, ceil(highest / step)) + 1)], format)
+        step = next(one for one in steps if high - low <= one * _MAX_TICKS)
+        first = floor(low / step)
+        last = max(first + 1, ceil(high / step))
+        return cls(title, [n * step for n in range(first, last + 1)], format)
 
     @classmethod
     def logarithmic(

@@ -15,7 +15,7 @@ from tournament.web.common.seconds import format_seconds
 from tournament.web.statistics.audience import Audience
 from tournament.web.statistics.cards import Bar, Card, segments
 from tournament.web.statistics.scatter import Axis, Point, Scatter
-from tournament.web.statistics.text import habit_unit, habit_value, joined
+from tournament.web.statistics.text import habit_unit, habit_value, joined, signed_correlation
 
 WITHOUT_FORFEITS = "Averages leave out forfeits and matches with a ruling."
 _SHORTEST_TIME = 1e-6
@@ -72,9 +72,13 @@ def _points(
     ]
 
 
+def _percentage(share: float) -> str:
+    return f"{100 * share:g}%"
+
+
 def _axis(habit: Habit, values: dict[TeamStatistics, float]) -> Axis:
     title = f"{habit.label} {habit_unit(habit)}".strip()
-    return Axis.linear(title, max(values.values()), ("{:.0%}" if habit.is_share else "{:g}").format)
+    return Axis.linear(title, [*values.values()], _percentage if habit.is_share else "{:g}".format)
 
 
 def styles_card(audience: Audience) -> Card | None:
@@ -127,12 +131,12 @@ def habits_card(audience: Audience) -> Card | None:
     finding = (
         f"A team tends to win more often if it {joined(ways)}."
         if ways
-        else "Apart from the score itself, no habit clearly goes with winning."
+        else "No habit clearly goes with winning, if we leave aside the parts of the score."
     )
     bars = []
     for habit, ((value, _), is_clear) in links.items():
         parts = segments([(abs(value), "accent" if is_clear else "quiet")], 2, 1 + min(0, value))
-        text = f"{value:+.2f}".replace("-", "\N{MINUS SIGN}") + ("" if is_clear else ", unclear")
+        text = signed_correlation(value) + ("" if is_clear else ", unclear")
         bars.append(Bar(habit.label, text, parts, tick="50", is_finding=is_clear))
     teams = max(link.correlation.teams for link in links.values())
     note = (
@@ -160,11 +164,8 @@ def computing_card(audience: Audience) -> Card | None:
         finding = f"Teams that compute longer tend to win {more} often."
     else:
         finding = "More computing does not clearly go with winning."
-    note = (
-        f"Rank correlation: {link.correlation.value:+.2f}, over {len(times):,} teams."
-        if link
-        else ""
-    )
+    value = signed_correlation(link.correlation.value) if link else ""
+    note = value and f"Rank correlation: {value}, over {len(times):,} teams."
     title, order = "Does more computing pay?", sorted(times, key=times.__getitem__)
     if not audience.is_staff:
         bars = [_group_bars(order, times)] if len(order) >= 2 * len(_GROUPS) else []
@@ -174,7 +175,7 @@ def computing_card(audience: Audience) -> Card | None:
     chart = Scatter(
         _points(audience, places),
         Axis.logarithmic("Time per move", [*times.values()], format_seconds),
-        Axis.linear("Share of points", 1, "{:.0%}".format),
+        Axis.linear("Share of points", [0, 1], "{:.0%}".format),
         _table(
             audience,
             ["Time per move", "Points"],

@@ -14,8 +14,21 @@ from tournament.results.team_matches import RANDOM_MAZES
 DASH = "\N{EN DASH}"
 
 
+def number_of(number: int, noun: str, plural: str = "") -> str:
+    """Return `counted`, with thousands separators."""
+    return counted(number, noun, plural).replace(str(number), f"{number:,}", 1)
+
+
 def matches(number: int) -> str:
-    return f"{number:,} {'match' if number == 1 else 'matches'}"
+    return number_of(number, "match", "matches")
+
+
+def times(number: int) -> str:
+    return "once" if number == 1 else f"{number:,} times"
+
+
+def signed_correlation(value: float) -> str:
+    return f"{value:+.2f}".replace("-", "\N{MINUS SIGN}")
 
 
 def joined(parts: Sequence[str]) -> str:
@@ -59,7 +72,7 @@ def gaps(overview: Overview) -> list[str]:
     notes = {
         f"Not included yet: {matches(overview.pending)}. Reload in a minute.": overview.pending,
         f"Styles and maps still lack {matches(counting)}, which the site is counting.": counting,
-        f"Styles and maps lack {counted(lost, 'older match', 'older matches')}, for which no"
+        f"Styles and maps lack {number_of(lost, 'older match', 'older matches')}, for which no"
         " replay was left to count.": lost,
     }
     return [text for text, number in notes.items() if number]

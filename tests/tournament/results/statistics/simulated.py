@@ -34,7 +34,7 @@ def match_of(score, *, red_is_first=True, layout="a", starter=0, story=(0, 0, 0)
         *(next(_keys), red_is_first, layout, "red" if score > 0 else "blue" if score else "draw"),
         *("fault" if faults else "length", given.get("ruling", ""), score, 1000),
         *(given.get("fingerprint", ""), faults),
-        Measurement(starter, figures, Story(*story), times),
+        Measurement(starter, figures, Story(*story, given.get("last_score", 1000)), times),
     )
 
 

@@ -11,11 +11,7 @@ from tournament.results.statistics.significance import Correlation, Sample, repe
 
 def fair(rng, red, blue, layout, starter):
     if rng.random() < 0.1:
-        return (
-            {"score": 1, "faults": {"blue": "crash"}}
-            if rng.random() < 0.5
-            else {"score": -1, "faults": {"red": "crash"}}
-        )
+        return forfeit_by(rng.choice([red, blue]), red)
     return rng.choice([5, 5, 0, -5, -5])
 
 
@@ -42,6 +38,29 @@ def mirrored():
     return play
 
 
+def crashing(rng, red, blue, layout, starter):
+    """Team 1 forfeits half of its matches, on any layout."""
+    if 1 in (red, blue) and rng.random() < 0.5:
+        return forfeit_by(1, red)
+    return rng.choice([5, -5])
+
+
+def forfeit_by(team, red):
+    side = "red" if team == red else "blue"
+    return {"score": -1 if side == "red" else 1, "faults": {side: "crash"}}
+
+
+def test_errors_are_blamed_on_layouts_only_if_they_depend_on_them():
+    def play(rng, red, blue, layout, starter):
+        return forfeit_by(1, red) if 1 in (red, blue) and layout < "g" else rng.choice([5, -5])
+
+    size = {"teams": 14, "layouts": 10}
+    team = simulate(0, play, **size).of_team(1)
+    assert findings.failing_layouts(team) == [name for name in team.layouts if name < "g"]
+    teams = (simulate(seed, crashing, **size).of_team(1) for seed in range(20))
+    assert not any(map(findings.failing_layouts, teams))
+
+
 def unequal(rng, red, blue, layout, starter):
     return 5 if rng.random() < 1 / (1 + 2.0 ** (red - blue)) else -5
 
@@ -59,7 +78,10 @@ def claims(overview):
         ]
     )
     teams = [
-        findings.weak_layouts(overview, one) or findings.weak_colour(one) for one in overview.teams
+        findings.weak_layouts(overview, one)
+        or findings.weak_colour(one)
+        or findings.failing_layouts(one)
+        for one in overview.teams
     ]
     return page, sum(map(bool, teams))
 
@@ -69,7 +91,7 @@ def claims(overview):
     [
         (lambda seed: fair, 100, {"teams": 3, "layouts": 2}),
         (lambda seed: fair, 100, {"teams": 10, "layouts": 12}),
-        (lambda seed: fair, 60, {"teams": 6, "layouts": 3, "runs": 6}),
+        (lambda seed: fair, 200, {"teams": 6, "layouts": 3, "runs": 6}),
         (lambda seed: unequal, 60, {"teams": 10, "layouts": 3}),
         (lambda seed: mirrored(), 60, {"teams": 14, "layouts": 3}),
         (deterministic, 40, {"teams": 4, "layouts": 2, "runs": 25}),

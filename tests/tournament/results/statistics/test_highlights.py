@@ -59,6 +59,10 @@ def test_an_upset_needs_the_pairing_and_a_rank_that_is_not_due_to_errors():
     assert chosen(won_by(2, 1, win)) == []
 
 
+def test_an_upset_in_which_nothing_happens_after_the_start_is_dull():
+    assert chosen(won_by(8, 1, match_of(3, last_score=200, **BUSY))) == []
+
+
 @pytest.mark.parametrize("seed", range(5))
 def test_upsets_and_circles_equal_a_plain_count(seed):
     rng = random.Random(seed)

@@ -131,7 +131,7 @@ def test_labels_never_overlap_or_leave_the_plot(teams):
         for n in range(teams)
     ]
     points[0] = points[0]._replace(look="own")
-    axis = scatter.Axis.linear("", 1, str)
+    axis = scatter.Axis.linear("", [0, 1], str)
     chart = scatter.Scatter(points, axis, axis)
     for (_, labels), width in zip(chart.label_sets, scatter._WIDTHS.values(), strict=True):
         boxes = [dict(scatter._placements(one.dot, width))[one] for one in labels]

@@ -40,10 +40,10 @@ def cup(old):
     run_recounts()
     for row in MatchFigures.objects.all():
         row.counts[3] = [[1.0, 0.75, 6, 2.0]] * 2
-        row.counts[2] = [0, 0, 1]
+        row.counts[2] = [0, 0, 1, 1]
         row.save()
     row = MatchFigures.objects.filter(match__end="length").exclude(match__score=0).first()
-    row.counts[2] = [20, 1, 230]
+    row.counts[2] = [20, 1, 230, 230]
     row.save()
     set_visibility(tournament=old, actor=None, shown_until=HIDDEN)
     set_visibility(tournament=old, actor=None, confirmed=True)
