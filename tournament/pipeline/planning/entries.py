@@ -29,6 +29,7 @@ def create_entries(tournament: Tournament, plan: Plan, groups: dict[int, int]) -
     ]
     for number, entry in enumerate(entries, 1):
         entry.tournament, entry.number = tournament, number
+        entry.has_earned_seed = entry.team_id in plan.seeding.ranked
     Entry.objects.bulk_create(entries)
     # MySQL does not return primary keys from a bulk insert.
     has_keys = all(entry.pk for entry in entries)

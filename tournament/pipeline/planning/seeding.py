@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from django.db.models import Q
@@ -42,6 +42,7 @@ class Seeding:
     problem: str = ""
     warnings: list[str] = field(default_factory=list)
     obstacles: Sequence[Obstacle] = ()
+    ranked: Container[int] = ()  # the IDs of the teams whose seed follows from a rank
 
     @property
     def notes(self) -> list[str]:
@@ -97,7 +98,7 @@ def seed_teams(tournament: Tournament, teams: Sequence[Team]) -> Seeding:
     if count := list(left_out.values()).count(NotPlayingReason.UNRANKED):
         warnings.append(f"{counted(count, 'team has', 'teams have')} no rank, and cannot qualify.")
     left_out = dict.fromkeys(ordered[len(seeds) :], NotPlayingReason.NOT_QUALIFIED) | left_out
-    return Seeding(seeds, left_out, warnings=warnings, obstacles=source.obstacles)
+    return Seeding(seeds, left_out, warnings=warnings, obstacles=source.obstacles, ranked=ranks)
 
 
 def _removals(knockout: Tournament, teams: Sequence[Team]) -> list[Entry]:

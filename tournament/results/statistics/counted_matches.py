@@ -39,6 +39,7 @@ class CountedMatch(NamedTuple):
     score: int
     moves: int
     fingerprint: str
+    has_replay: bool
     faults: dict[str, str]
     measurement: Measurement | None
 
@@ -60,7 +61,6 @@ class CountedMatch(NamedTuple):
 class CountedPairing:
     pk: int
     result: JobResult
-    has_replays: bool
     matches: list[CountedMatch] = field(default_factory=list)
 
 
@@ -81,9 +81,13 @@ class CountedTournament:
 
     @property
     def favoured(self) -> dict[int, int]:
-        """The order that an upset goes against. A knockout's ranks follow from its results."""
+        """The order that an upset goes against. A knockout's ranks follow from its results.
+
+        So a knockout uses its seeds, except those that were picked at random.
+        """
         if self.tournament.is_knockout:
-            return {pk: self.entries[pk].number for pk in self.ranks}
+            seeded = (self.entries[pk] for pk in self.ranks)
+            return {one.pk: one.number for one in seeded if one.has_earned_seed}
         return self.ranks
 
 
@@ -97,14 +101,15 @@ def load_counted(tournaments: Sequence[Tournament]) -> list[CountedTournament]:
     found = {one.pk: CountedTournament(one) for one in tournaments}
     for entry in Entry.objects.filter(tournament__in=found).select_related("team"):
         found[entry.tournament_id].entries[entry.pk] = entry
-    pairings = {}
+    pairings, unpruned = {}, set[int]()
     jobs = Job.objects.filter(VALID, visible_jobs_of(*tournaments)).order_by("pk")
     for pk, key, pruned, *row in jobs.values_list(
         "pk", "tournament", "pruned_after_days", *RESULT_FIELDS
     ):
         result, own = JobResult(*row), found[key]
         if own.entries[result.first].is_active and own.entries[result.second].is_active:
-            pairings[pk] = CountedPairing(pk, result, pruned is None)
+            pairings[pk] = CountedPairing(pk, result)
+            unpruned |= {pk} if pruned is None else set()
             own.pairings.append(pairings[pk])
     faults: defaultdict[int, dict[str, str]] = defaultdict(dict)
     unruled = Fault.objects.filter(entry__tournament__in=found, match__ruling="").order_by()
@@ -114,6 +119,11 @@ def load_counted(tournaments: Sequence[Tournament]) -> list[CountedTournament]:
     rows = matches.order_by().values_list("job", "figures__counts", *_COLUMNS)
     for job, counts, *row in rows:
         if job in pairings:
-            values = (*row, faults.get(row[0], {}), counts and Measurement.of(counts))
+            values = (
+                *row,
+                job in unpruned,
+                faults.get(row[0], {}),
+                counts and Measurement.of(counts),
+            )
             pairings[job].matches.append(CountedMatch._make(values))
     return list(found.values())

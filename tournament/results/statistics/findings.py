@@ -24,7 +24,7 @@ from tournament.results.statistics.significance import (
 from tournament.results.statistics.sums import Outcomes, Record, add_up
 
 RISK = 0.05
-_QUESTIONS_ABOUT_ALL = 5  # weak layouts, colour, first move, draws and forfeits
+_QUESTIONS_ABOUT_ALL = 6  # weak and failing layouts, colour, first move, draws and forfeits
 _QUESTIONS_ABOUT_A_TEAM = 3  # weak layouts, colour and the layouts of its forfeits
 _MAX_PAIRING_EFFECT = 5 / 3  # if a pairing's two matches on one layout always end alike
 
@@ -95,19 +95,33 @@ def _excess(part: tuple[int, int], whole: tuple[int, int], repetition: float) ->
     return deviation(Trials(*part, rate * part[0]), rest, repetition * _MAX_PAIRING_EFFECT)
 
 
-def failing_layouts(team: TeamStatistics) -> list[str]:
-    """Return the layouts on which a team mostly forfeits, if it clearly does so less elsewhere.
+class Failure(NamedTuple):
+    """The `layouts` on which a team mostly forfeits, with its `record` there and on the `rest`."""
 
-    They are tested as one group, because an error that depends on a layout's size hits several
-    layouts, each with few matches. Any subset could have been that group.
+    team: TeamStatistics
+    layouts: list[str]
+    record: Record
+    rest: Record
+
+
+def failures(overview: Overview, team: TeamStatistics | None = None) -> list[Failure]:
+    """Return the forfeits that clearly depend on the layout, for one team or for all.
+
+    A team's layouts are tested as one group, because an error that depends on a layout's size hits
+    several layouts, each with few matches. Any subset could have been that group.
     """
-    failing = {name: one for name, one in team.layouts.items() if 2 * one.forfeited > one.matches}
-    if not failing:
-        return []
-    part, whole = add_up(Record, failing.values()), team.record
-    z = _excess((part.matches, part.forfeited), (whole.matches, whole.forfeited), team.repetition)
-    subsets = 2 ** len(team.layouts)
-    return list(failing) if z > 0 and _is_finding(z, _QUESTIONS_ABOUT_A_TEAM * subsets) else []
+    teams = [one for one in ([team] if team else overview.teams) if one.record.forfeited > 1]
+    tests = (_QUESTIONS_ABOUT_A_TEAM if team else _QUESTIONS_ABOUT_ALL) * len(teams)
+    found = []
+    for one in teams:
+        names = [name for name, own in one.layouts.items() if 2 * own.forfeited > own.matches]
+        part, whole = add_up(Record, (one.layouts[name] for name in names)), one.record
+        z = _excess(
+            (part.matches, part.forfeited), (whole.matches, whole.forfeited), one.repetition
+        )
+        if z > 0 and _is_finding(z, tests * 2 ** len(one.layouts)):
+            found.append(Failure(one, names, part, whole.without(part)))
+    return found
 
 
 def prone_layouts(overview: Overview, count: Callable[[Outcomes], int]) -> list[str]:
@@ -132,7 +146,7 @@ class Leaders(NamedTuple):
 def leaders(overview: Overview) -> Leaders | None:
     """Return None if the teams' records cannot be compared, because their opponents differ."""
     teams = [one for one in overview.teams if not one.team.is_baseline]
-    is_even = overview.newest.system in (System.ROUND_ROBIN, System.BASELINES)
+    is_even = overview.main.system in (System.ROUND_ROBIN, System.BASELINES)
     if not (is_even and overview.is_single and teams[1:] and len(overview.layouts) > 1):
         return None
 

@@ -56,9 +56,8 @@ def choose_highlights(
     candidates = [
         candidate
         for pairing in pairings
-        if pairing.has_replays
         for match in pairing.matches
-        if match.score and (counts := match.played_out)
+        if match.has_replay and match.score and (counts := match.played_out)
         for candidate in _candidates(pairing, match, counts, ranks, doubtful)
     ]
     chosen: list[Highlight] = []

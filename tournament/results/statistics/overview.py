@@ -1,7 +1,7 @@
 """The statistics of one or more tournaments together, such as the runs of a league.
 
-A team's figures cover only its newest submission, and only the tournaments with the same game as
-the newest one. The totals by layout cover every match.
+A team's figures cover only its newest submission, and only the tournaments with one game, which
+is a rule set and a match length. The totals by layout cover every match.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import batched
+from typing import NamedTuple
 
 from pacman_engine.match.analysis.figures import HABITS, Habit
 from pacman_engine.rules import Rules
@@ -111,6 +112,18 @@ class TeamStatistics:
         return repetition([Sample(*json.loads(one["sample"])) for one in self.parts.values()])
 
 
+class _Entry(NamedTuple):
+    tournament: int
+    pk: int
+    team: Team
+    agent: int
+    version: int
+
+
+def is_same_game(one: Tournament, other: Tournament) -> bool:
+    return (one.rules, one.length) == (other.rules, other.length)
+
+
 class Overview:
     """The sums of `tournaments`, which are ordered newest first."""
 
@@ -141,40 +154,47 @@ class Overview:
             if (pk in self._found.counting) == is_counting
         )
 
-    @property
-    def newest(self) -> Tournament:
-        return self.tournaments[0]
+    @cached_property
+    def main(self) -> Tournament:
+        """The newest tournament with at least half the teams of the largest. It sets the game."""
+        sizes = {one: len(self._found.by_tournament[one.pk]["teams"]) for one in self.tournaments}
+        largest = max(sizes.values())
+        return next(one for one, size in sizes.items() if 2 * size >= largest)
+
+    @cached_property
+    def comparable(self) -> list[Tournament]:
+        """The tournaments that the teams' figures cover."""
+        return [one for one in self.tournaments if is_same_game(one, self.main)]
 
     @property
     def red_always_starts(self) -> bool:
         return all(Rules.named(one.rules).starter == "red" for one in self.tournaments)
 
     @cached_property
+    def _entries(self) -> list[_Entry]:
+        """The entries of the `comparable` tournaments, newest first."""
+        order = {one.pk: number for number, one in enumerate(self.comparable)}
+        entries = Entry.objects.filter(tournament__in=order).order_by()
+        rows = entries.values_list("tournament", "pk", "team", "agent", "agent__version")
+        teams = Team.objects.filter(pk__in=entries.values("team")).in_bulk()
+        found = (_Entry(key, pk, teams[team], *agent) for key, pk, team, *agent in rows)
+        return sorted(found, key=lambda one: order[one.tournament])
+
+    @cached_property
     def team_of_entry(self) -> dict[int, Team]:
-        return {entry: teams.team for teams in self.teams for entry in teams.parts}
+        return {one.pk: one.team for one in self._entries}
 
     @cached_property
     def teams(self) -> list[TeamStatistics]:
         """The teams by their rank in a single tournament, or else by their records."""
-        return sorted(self._submissions(), key=self._position)
-
-    def _submissions(self) -> list[TeamStatistics]:
-        same = {
-            one.pk: summary
-            for one, summary in zip(self.tournaments, self._summaries, strict=True)
-            if (one.rules, one.length) == (self.newest.rules, self.newest.length)
-        }
-        entries = Entry.objects.filter(tournament__in=same).order_by()
-        rows = entries.values_list("tournament", "pk", "team", "agent", "agent__version")
-        teams = Team.objects.filter(pk__in=entries.values("team")).in_bulk()
-        order, found = list(same), dict[int, TeamStatistics]()
-        for key, entry, team, agent, version in sorted(rows, key=lambda row: order.index(row[0])):
-            if part := same[key]["teams"].get(str(entry)):
-                if team not in found:
-                    found[team] = TeamStatistics(teams[team], agent, version, {})
-                if found[team].agent == agent:
-                    found[team].parts[entry] = part
-        return list(found.values())
+        found: dict[int, TeamStatistics] = {}
+        for tournament, entry, team, agent, version in self._entries:
+            if part := self._found.by_tournament[tournament]["teams"].get(str(entry)):
+                if team.pk not in found:
+                    found[team.pk] = TeamStatistics(team, agent, version, {})
+                if found[team.pk].agent == agent:
+                    found[team.pk].parts[entry] = part
+        return sorted(found.values(), key=self._position)
 
     def _position(self, one: TeamStatistics) -> tuple[float, float, int]:
         rank = next(iter(one.parts.values()))["rank"] if self.is_single else 0
@@ -198,6 +218,6 @@ class Overview:
 
     @property
     def surprises(self) -> Surprises:
-        """The upsets and circles of the newest tournament."""
-        found = Surprises(*self._summaries[0]["surprises"])
+        """The upsets and circles of the `main` tournament."""
+        found = Surprises(*self._found.by_tournament[self.main.pk]["surprises"])
         return found._replace(top_upsets=[Upset(*one) for one in found.top_upsets])

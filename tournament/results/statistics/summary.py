@@ -153,7 +153,9 @@ class _Team:
         if (time := counts.times[side == "blue"]) is None:
             return
         if time.slowest_move >= 0:
-            self.slowest.append(SlowestMove(time.slowest, match.pk, time.slowest_move))
+            self.slowest.append(
+                SlowestMove(time.slowest, match.pk * match.has_replay, time.slowest_move)
+            )
         if time.startup is not None:
             self.startups.append(time.startup)
         if match.played_out:

@@ -86,7 +86,7 @@ class Ratio(NamedTuple):
 
 
 class SlowestMove(NamedTuple):
-    """A team's slowest move. Of several, `max` gives the slowest."""
+    """A team's slowest move. Of several, `max` gives the slowest. `match` is 0 if pruned."""
 
     seconds: float
     match: int

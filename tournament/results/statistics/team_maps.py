@@ -21,16 +21,28 @@ from tournament.results.team_matches import RANDOM_MAZES
 
 MAX_MATCHES = 200
 """A map shows at most this many of the newest matches."""
-_COLUMNS = ("pk", "job", "layout_name", "figures__maps", "figures__counts")
+_COLUMNS = (
+    "job__first",
+    "job__second",
+    "red_is_first",
+    "pk",
+    "job",
+    "layout_name",
+    "figures__maps",
+    "job__pruned_after_days",
+    "figures__counts",
+)
 
 
 class MappedMatch(NamedTuple):
-    """A match that was played out, from one team's point of view."""
+    """A match that was played out, from one team's point of view. `opponent` is an entry ID."""
 
     pk: int
     job: int
     layout: str
     maps: str
+    has_replay: bool
+    opponent: int
     side: Side
     deaths: int
 
@@ -39,7 +51,7 @@ class Example(NamedTuple):
     """A match with this many `deaths` on a cell, the first of them at `move`."""
 
     deaths: int
-    match: int
+    match: MappedMatch
     move: int
 
 
@@ -67,10 +79,11 @@ def _played_out(jobs: QuerySet[Job]) -> QuerySet[Match]:
     return matches.filter(end__in=("length", "returned"), figures__isnull=False).order_by("-pk")
 
 
-def _mapped(row: Sequence[Any], is_red: bool) -> MappedMatch:
-    *values, counts = row
-    side = Side.RED if is_red else Side.BLUE
-    return MappedMatch._make((*values, side, Measurement.of(counts).figure(side, "deaths")))
+def _mapped(row: Sequence[Any], *, is_first: bool) -> MappedMatch:
+    first, second, red_is_first, pk, job, layout, maps, pruned, counts = row
+    side = Side.RED if is_first == red_is_first else Side.BLUE
+    opponent, deaths = second if is_first else first, Measurement.of(counts).figure(side, "deaths")
+    return MappedMatch(pk, job, layout, maps, pruned is None, opponent, side, deaths)
 
 
 def matches_on(overview: Overview, team: TeamStatistics, group: str) -> list[MappedMatch]:
@@ -86,20 +99,17 @@ def matches_on(overview: Overview, team: TeamStatistics, group: str) -> list[Map
         matches = matches.filter(layout_name__startswith=group).exclude(layout_name__in=named)
     else:
         matches = matches.filter(layout_name=group)
-    rows = matches.values_list("job__first", "red_is_first", *_COLUMNS)[:MAX_MATCHES]
-    return [
-        _mapped(row, (first in team.parts) == red_is_first) for first, red_is_first, *row in rows
-    ]
+    rows = matches.values_list(*_COLUMNS)[:MAX_MATCHES]
+    return [_mapped(row, is_first=row[0] in team.parts) for row in rows]
 
 
 def matches_by_entry(tournament: Tournament) -> dict[int, list[MappedMatch]]:
     """Return the matches of every team in a tournament, newest first, by entry ID."""
     found = defaultdict(list)
-    for position in ("first", "second"):
+    for index, position in enumerate(("first", "second")):
         jobs = Job.objects.filter(COUNTED, COUNTS_FOR[position], visible_jobs_of(tournament))
-        rows = _played_out(jobs).values_list(f"job__{position}", "red_is_first", *_COLUMNS)
-        for entry, red_is_first, *row in rows:
-            found[entry].append(_mapped(row, red_is_first == (position == "first")))
+        for row in _played_out(jobs).values_list(*_COLUMNS):
+            found[row[index]].append(_mapped(row, is_first=not index))
     return {entry: sorted(matches, reverse=True) for entry, matches in found.items()}
 
 
@@ -147,5 +157,5 @@ def draw_maps(matches: Collection[MappedMatch], layouts: Mapping[str, Layout]) -
         target.visits += Counter(dict(zip(cells, visits, strict=True)))
         for match, one in found:
             for number, deaths, move in one.deaths:
-                target.examples[cells[number]].append(Example(deaths, match.pk, move))
+                target.examples[cells[number]].append(Example(deaths, match, move))
     return list(maps.values())

@@ -7,14 +7,17 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pacman_engine.layout import bit_numbers
-from tournament.results.statistics.counted_matches import CountedPairing
+from tournament.results.statistics.counted_matches import CountedMatch, CountedPairing
 
 MAX_UPSETS = 5
 MAX_CIRCLES = 3
 
 
 class Upset(NamedTuple):
-    """A pairing that the lower-ranked team won. The teams are entry IDs."""
+    """A pairing that the lower-ranked team won. The teams are entry IDs.
+
+    It `has_forfeit` if that team won a match by forfeit.
+    """
 
     job: int
     winner: int
@@ -52,6 +55,10 @@ def winner_first(pairing: CountedPairing) -> tuple[int, int] | None:
     return orders.get(job.outcome)
 
 
+def _side(pairing: CountedPairing, match: CountedMatch, entry: int) -> str:
+    return "red" if match.red_is_first == (entry == pairing.result.first) else "blue"
+
+
 def find_surprises(pairings: Sequence[CountedPairing], ranks: Mapping[int, int]) -> Surprises:
     """Compare the pairings with `ranks`, which leaves out the entries that have no rank."""
     decided = [
@@ -64,12 +71,14 @@ def find_surprises(pairings: Sequence[CountedPairing], ranks: Mapping[int, int])
             *(one.pk, winner, loser, ranks[winner], ranks[loser]),
             wins=max(one.result.first_wins, one.result.second_wins),
             losses=min(one.result.first_wins, one.result.second_wins),
-            has_forfeit=any(match.is_forfeit for match in one.matches),
+            has_forfeit=any(
+                m.is_forfeit and m.outcome == _side(one, m, winner) for m in one.matches
+            ),
         )
         for one, winner, loser in decided
         if ranks[winner] > ranks[loser]
     ]
-    upsets.sort(key=lambda one: (one.has_forfeit, -one.gap, one.loser_rank))
+    upsets.sort(key=lambda one: (-one.gap, one.has_forfeit, one.loser_rank))
     order = sorted(ranks, key=ranks.__getitem__)
     count, top = 0, list[list[int]]()
     for first, second, thirds in _circles(order, Counter((won, lost) for _, won, lost in decided)):

@@ -39,6 +39,10 @@ class MatchRow:
         return (self.job.first_agent if self._is_first else self.job.second_agent).version
 
     @property
+    def tag(self) -> str:
+        return self.outcome.tag or ("Opponent forfeited" if self.match.end == "fault" else "")
+
+    @property
     def is_hidden(self) -> bool:
         """True if only staff can see the match."""
         return not self.job.tournament.shows(self.job.finished_at)

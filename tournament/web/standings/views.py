@@ -72,5 +72,5 @@ def compare_teams(request: HttpRequest) -> HttpResponse:
     if page:
         overview = Overview(course_scope(course_of(request)).tournaments)
         card = comparison_card(overview, (chosen[0].pk, chosen[1].pk))
-        context |= {"cards": [card] if card else [], "gaps": gaps(overview)}
+        context |= {"cards": [card], "gaps": gaps(overview)}
     return render(request, "ratings/compare_teams.html", context)

@@ -37,6 +37,7 @@ from tournament.web.static_report.contents import (
 from tournament.web.static_report.folder import PRIVATE, Files, OutputFile, key_of, update_folder
 from tournament.web.static_report.private_page import CheckedSubmission, PrivatePage
 from tournament.web.static_report.rendering import font_files, render_page, style_sheet
+from tournament.web.static_report.statistics import private_cards
 from tournament.web.static_report.team_results import (
     PairingRow,
     match_result,
@@ -107,6 +108,7 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
     for agent in Agent.objects.filter(pk__in=wanted).select_related("team"):
         by_team.setdefault(agent.team_id, []).append(agent)
     files, index, library = {}, [], contents.tournament.library
+    cards = private_cards(contents)
     for own in by_team.values():
         team, line = own[0].team, lines.get(own[0].team_id)
         logs: Files = {}
@@ -114,6 +116,7 @@ def _private_files(contents: Contents, agents: Sequence[Agent]) -> Files:
         if line:
             context |= team_context(contents, line, partial(_add_log, logs, line.entry))
             context["errors"] = match_errors(contents, line.entry)
+            context["cards"] = cards.get(team.pk)
         for path, file in (logs | _team_files(context, own, checks, library)).items():
             files[f"{private_stem(team)}/{path}"] = file
         index.append(_IndexEntry(team, line.entry.state if line else own[0].state, line))

@@ -7,20 +7,21 @@ from dataclasses import dataclass
 
 from tournament.core.files import store
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import Entry, Match
+from tournament.domain.tournaments.models import Entry, Match, Tournament
 from tournament.domain.tournaments.rulings import result_for
 from tournament.results.statistics import team_maps
 from tournament.results.statistics.counted_matches import layout_group, load_counted
 from tournament.results.statistics.overview import Overview, TeamStatistics
 from tournament.results.statistics.stored_summaries import Summaries, valid_rows
-from tournament.results.statistics.summary import highlights_of, summarise
+from tournament.results.statistics.summary import Summary, highlights_of, summarise
 from tournament.web.static_report.contents import Contents
 from tournament.web.static_report.match_files import MatchFiles, team_page
 from tournament.web.statistics.audience import Audience
+from tournament.web.statistics.cards import Card
 from tournament.web.statistics.coach import Coach
 from tournament.web.statistics.highlight_cards import HighlightCard, Image, highlight_cards
 from tournament.web.statistics.links import Link
-from tournament.web.statistics.map_card import MapChart, MapPicture
+from tournament.web.statistics.map_card import MapChart
 from tournament.web.statistics.page import StatisticsPage
 from tournament.web.statistics.team_statistics import TeamCards
 from tournament.web.statistics.text import gaps
@@ -74,6 +75,22 @@ class ReportLinks:
         return (is_forfeit or result.ruled == "lost") and filters.items() <= values.items()
 
 
+def _overview_of(tournament: Tournament) -> tuple[Overview, Summary]:
+    """Add up a tournament whatever its size, because a report must be complete."""
+    row = valid_rows([tournament]).get(tournament.pk)
+    is_counted = row is not None and row.resume_after is None
+    is_current = is_counted and tournament.has_ended
+    summary = row.document if row and is_current else summarise(*load_counted([tournament]))
+    counting = set() if is_counted else {tournament.pk}
+    return Overview([tournament], Summaries({tournament.pk: summary}, 0, counting)), summary
+
+
+def private_cards(contents: Contents) -> dict[int, list[Card]]:
+    """Return the cards for each team's private page, by team ID. They link to no replay."""
+    overview, links = _overview_of(contents.tournament)[0], ReportLinks(contents, MatchFiles())
+    return {one.team.pk: Coach(overview, one, links).private_cards(None) for one in overview.teams}
+
+
 class ReportStatistics:
     """Call this in the report's snapshot. It adds the GIFs of the highlights to `files`."""
 
@@ -81,10 +98,7 @@ class ReportStatistics:
         tournament, self._files = contents.tournament, files
         self._tournament, self._links = tournament, ReportLinks(contents, files)
         self._team_links = ReportLinks(contents, files, "../")
-        summary = summarise(*load_counted([tournament]))
-        row = valid_rows([tournament], with_documents=False).get(tournament.pk)
-        counting = set() if row and row.resume_after is None else {tournament.pk}
-        self._overview = Overview([tournament], Summaries({tournament.pk: summary}, 0, counting))
+        self._overview, summary = _overview_of(tournament)
         self._matches = team_maps.matches_by_entry(tournament)
         self._mapped = {one.team.pk: self._choose_maps(one) for one in self._overview.teams}
         chosen = (group[0] for groups in self._mapped.values() for group in groups)
@@ -115,10 +129,9 @@ class ReportStatistics:
     def team_cards(self, team: Team) -> TeamCards | None:
         if (own := self._overview.of_team(team.pk)) is None:
             return None
-        shown, *folded = [
-            [MapPicture(one, self._team_links) for one in team_maps.draw_maps(group, self._layouts)]
-            for group in self._mapped[team.pk]
-        ] or [[]]
+        coach = Coach(self._overview, own, self._team_links)
+        groups = (team_maps.draw_maps(group, self._layouts) for group in self._mapped[team.pk])
+        shown, *folded = [*map(coach.pictures, groups)] or [[]]
         chart = MapChart(shown, folded=[picture for group in folded for picture in group])
-        cards = Coach(self._overview, own, self._team_links).public_cards(chart)
+        cards = coach.public_cards(chart)
         return TeamCards("", cards, gaps(self._overview))

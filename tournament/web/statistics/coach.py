@@ -2,25 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 from pacman_engine.teams.faults import FaultKind
 from pacman_engine.teams.limits import TimeLimits
-from tournament.core.plurals import counted, listed
+from tournament.core.plurals import counted
 from tournament.results.statistics import findings
 from tournament.results.statistics.overview import MIN_MATCHES_FOR_STYLE, Overview, TeamStatistics
 from tournament.results.statistics.sums import Record, add_up
+from tournament.results.statistics.team_maps import TeamMap
 from tournament.web.common.seconds import format_seconds
 from tournament.web.common.time_plot import format_percent
 from tournament.web.statistics.cards import Bar, Card, percent, segments
 from tournament.web.statistics.layout_cards import MAX_LAYOUTS
 from tournament.web.statistics.links import Link, Links
-from tournament.web.statistics.map_card import MapChart
+from tournament.web.statistics.map_card import MapChart, MapPicture
 from tournament.web.statistics.style_cards import WITHOUT_FORFEITS
 from tournament.web.statistics.style_strips import StyleStrips, differences_text
 from tournament.web.statistics.text import (
+    failure_text,
     layout_label,
     matches,
     record_text,
@@ -28,7 +30,7 @@ from tournament.web.statistics.text import (
     weakness_text,
 )
 
-_MAX_WEAKNESSES, _MAX_LISTED = 2, 3
+_MAX_WEAKNESSES = 2
 _TIMEOUTS = (FaultKind.MOVE_TIME, FaultKind.WARNINGS, FaultKind.TOTAL_TIME)
 _RESULT_KEY = (("Won", "good"), ("Drawn", "quiet"), ("Lost", "lost"), ("Forfeited", "bad"))
 
@@ -59,6 +61,9 @@ class Coach:
         return sorted(
             self.layouts, key=lambda name: records[name].forfeited == records[name].matches
         )
+
+    def pictures(self, maps: Sequence[TeamMap]) -> list[MapPicture]:
+        return [MapPicture(one, self.links, self.overview.team_of_entry) for one in maps]
 
     def public_cards(self, maps: MapChart) -> list[Card]:
         return [*filter(None, (self._style_card(), self._results_card(), self._map_card(maps)))]
@@ -103,11 +108,13 @@ class Coach:
             other = "as red" if colour.name == "blue" else "as blue"
             sentences.append(weakness_text(colour, f"as {colour.name}", other))
             links += self.links.examples(own, f"Matches as {colour.name}", colour=colour.name)
-        failing = findings.failing_layouts(own)
-        if not (sentences or failing):
-            sentences.append("These matches show no clear weakness on a layout or a colour.")
-        if own.record.forfeited:
-            sentences.append(self._forfeits_text(failing))
+        failures = findings.failures(self.overview, own)
+        failing = [name for one in failures for name in one.layouts]
+        sentences += map(failure_text, failures)
+        sentences = sentences or ["These matches show no clear weakness on a layout or a colour."]
+        if forfeits := own.record.forfeited:
+            total = f"It forfeited {forfeits:,} of its {matches(own.record.matches)}."
+            sentences += [] if failures else [total]
             links += self.links.examples(own, "Forfeited matches", result="forfeited")
         weak = {*failing, *(one.name for one in self.weak_layouts)}
         colours = [
@@ -129,18 +136,6 @@ class Coach:
             key=_RESULT_KEY,
             links=links,
             note="Matches won, drawn and lost. A few losses can be luck, and are no weakness.",
-        )
-
-    def _forfeits_text(self, failing: list[str]) -> str:
-        own = self.own
-        if not failing:
-            return f"It forfeited {own.record.forfeited:,} of its {matches(own.record.matches)}."
-        part = add_up(Record, (own.layouts[name] for name in failing))
-        rest = own.record.without(part)
-        return (
-            f"Its errors depend on the layout: it forfeited {part.forfeited:,} of"
-            f" {matches(part.matches)} on {listed([*map(layout_label, failing)], _MAX_LISTED)},"
-            f" but {rest.forfeited:,} of {rest.matches:,} elsewhere."
         )
 
     def _bar(
@@ -167,15 +162,14 @@ class Coach:
     def _map_card(self, chart: MapChart) -> Card | None:
         if not self.own.played_out:
             return None
-        pictures = chart.pictures
-        worst = max(pictures, key=lambda one: one.map.deaths.total(), default=None)
-        finding = worst.description if worst else "No match on this layout was played to the end."
+        finding = " ".join(one.description for one in chart.pictures)
+        finding = finding or "No match on this layout was played to the end."
         note = "The stronger the yellow, the more often an agent was there. Circles count deaths."
         title = f"Where {self.own.team} goes and is caught"
         return Card("map", title, finding, chart=chart, note=note, is_wide=True)
 
     def _time_card(self) -> Card | None:
-        own, limits = self.own, TimeLimits.parse(self.overview.newest.limits)
+        own, limits = self.own, TimeLimits.parse(self.overview.main.limits)
         slowest, startup = own.slowest, own.slowest_startup
         timeouts = sum(own.faults[kind] for kind in _TIMEOUTS)
         if slowest is None and not timeouts:
@@ -189,9 +183,8 @@ class Coach:
             )
             bar = _time_bar("Slowest move", slowest.seconds, limits.move)
             bars.append(bar._replace(tick=percent(limits.warning / limits.move)))
-            links.append(
-                Link("Watch the slowest move", self.links.watch(slowest.match, slowest.move))
-            )
+            if url := slowest.match and self.links.watch(slowest.match, slowest.move):
+                links.append(Link("Watch the slowest move", url))
         if own.seconds_per_move is not None:
             bars.append(_time_bar("Average move", own.seconds_per_move, limits.move))
         if startup is not None:
@@ -227,11 +220,11 @@ def _time_bar(label: str, seconds: float, limit: float) -> Bar:
     return Bar(label, text, segments([(seconds, "accent")], limit))
 
 
-def comparison_card(overview: Overview, teams: tuple[int, int]) -> Card | None:
-    """Return the card that compares the styles of two teams, if both have one."""
+def comparison_card(overview: Overview, teams: tuple[int, int]) -> Card:
     one, other = map(overview.of_team, teams)
     if not (one and other and min(one.played_out, other.played_out) >= MIN_MATCHES_FOR_STYLE):
-        return None
+        needed = f"{matches(MIN_MATCHES_FOR_STYLE)} of the same game that were played to the end"
+        return Card("style", "Styles", f"To compare their styles, both teams need {needed}.")
     differences = differences_text(one, other)
     finding = (
         f"Compared with {other.team}, {one.team} {differences}."

@@ -16,6 +16,8 @@ from tournament.results.statistics.stored_summaries import load_highlights
 from tournament.web.statistics.links import Links, SiteLinks
 from tournament.web.statistics.result_cards import standing
 
+LEAD_IN = 40
+"""The moves to show before the deciding one, which is often the last."""
 _TITLES: dict[str, str] = {
     Kind.COMEBACK: "Comeback",
     Kind.UPSET: "Upset",
@@ -68,7 +70,7 @@ def highlight_cards(
         HighlightCard(_TITLES[one.kind], _sentence(tournament, one, match), url, image_of(match))
         for one in highlights
         if (match := matches.get(one.match)) and store.has(match.replay_sha256)
-        if (url := links.watch(one.match, one.decided))
+        if (url := links.watch(one.match, max(0, one.decided - LEAD_IN)))
     ]
 
 

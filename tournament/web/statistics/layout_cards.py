@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from operator import attrgetter
 from typing import NamedTuple
@@ -14,7 +14,7 @@ from tournament.results.statistics.sums import Outcomes, add_up
 from tournament.web.statistics.audience import Audience
 from tournament.web.statistics.cards import Bar, Card, segments
 from tournament.web.statistics.links import Link
-from tournament.web.statistics.text import layout_label, matches, weak_layout_text
+from tournament.web.statistics.text import failure_text, layout_label, matches, weak_layout_text
 
 MAX_LAYOUTS = 16
 _MAX_NAMED = 3
@@ -42,9 +42,9 @@ class LayoutGrid:
     template = "statistics/_layout_grid.html"
 
 
-def _shown_layouts(overview: Overview, first: Sequence[str]) -> list[str]:
+def _shown_layouts(overview: Overview, names: Iterable[str], first: Sequence[str]) -> list[str]:
     """Return the layouts in `first`, and the most played of the others, ordered by name."""
-    order = sorted(overview.layouts, key=lambda n: (n not in first, -overview.layouts[n].matches))
+    order = sorted(names, key=lambda n: (n not in first, -overview.layouts[n].matches, n))
     return sorted(order[:MAX_LAYOUTS])
 
 
@@ -61,8 +61,11 @@ def _cell(team: TeamStatistics, layout: str, inflation: float, *, is_weak: bool)
 def teams_by_layout_card(audience: Audience) -> Card:
     overview, links = audience.overview, audience.links
     weak = findings.weak_layouts(overview)
+    failures = findings.failures(overview)
     marked = {(one.team, one.name) for one in weak}
-    layouts = _shown_layouts(overview, [one.name for one in weak[:_MAX_NAMED]])
+    marked |= {(one.team, name) for one in failures for name in one.layouts}
+    played = {name for team in overview.teams for name in team.layouts}
+    layouts = _shown_layouts(overview, played, [one.name for one in weak[:_MAX_NAMED]])
     inflation = overview.repetition * overview.pairing_effect
     rows = [
         GridRow(
@@ -71,17 +74,23 @@ def teams_by_layout_card(audience: Audience) -> Card:
         )
         for team in audience.listed
     ]
-    finding = weak_layout_text(weak[0]) if weak else "No team is clearly weak on any one layout."
+    sentences = [*map(weak_layout_text, weak[:1]), *map(failure_text, failures[:1])]
+    finding = " ".join(sentences) or (
+        "Among this many results, luck could explain each team's worst layout. A team's own page"
+        " looks at fewer, so it can tell more."
+    )
     examples: list[Link] = []
+    for team, *_ in failures[:_MAX_NAMED]:
+        examples += links.examples(team, f"Forfeits of {team.team}", result="forfeited")
     for one in weak[:_MAX_NAMED]:
         text = f"{one.team.team} on {layout_label(one.name)}"
         examples += links.examples(one.team, text, layout=one.name)
     note = (
-        "Points out of matches, where a draw is half a point. Green is better than the team's other"
+        "Wins out of matches, where a draw is half a win. Green is better than the team's other"
         " results predict, and purple is worse. The more evidence, the stronger the shade."
     )
-    if len(layouts) < len(overview.layouts):
-        note += f" The table has {len(layouts)} of the {len(overview.layouts):,} layouts."
+    if len(layouts) < len(played):
+        note += f" The table has {len(layouts)} of the {len(played):,} layouts."
     grid = LayoutGrid([*map(layout_label, layouts)], rows)
     return Card(
         "teams", "Teams by layout", finding, chart=grid, links=examples, note=note, is_wide=True
@@ -149,7 +158,7 @@ def _prone_text(overview: Overview, field: str, noun: str) -> tuple[list[str], s
 def _ranking_text(overview: Overview) -> str:
     if (found := findings.leaders(overview)) is None:
         return ""
-    best = f"{found.overall.team} has the best share of match points"
+    best = f"{found.overall.team} has the best record in single matches"
     if not found.without:
         return f"{best}, and no team passes it if any one layout is left out."
     rivals = listed(sorted({one.team.name for one in found.without.values()}), _MAX_NAMED)
@@ -170,13 +179,15 @@ def layouts_card(audience: Audience) -> Card:
     overview, total = audience.overview, audience.overview.total
     drawing, draws = _prone_text(overview, "drawn", "draws")
     forfeiting, forfeits = _prone_text(overview, "forfeited", "forfeits")
+    if not forfeiting and (failures := findings.failures(overview)):
+        forfeiting, forfeits = failures[0].layouts, failure_text(failures[0])
     prone = [*drawing, *forfeiting]
     finding = f"{draws} {forfeits}".strip() or "No layout clearly gives more draws or forfeits."
     if not (total.drawn or total.forfeited):
         finding = "No match was drawn or forfeited."
     groups = {
         layout_label(name): (overview.layouts[name], name in prone)
-        for name in _shown_layouts(overview, prone)
+        for name in _shown_layouts(overview, overview.layouts, prone)
     }
     if rest := [one for name, one in overview.layouts.items() if layout_label(name) not in groups]:
         groups[f"{len(rest):,} more"] = add_up(Outcomes, rest), False

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from math import ceil, sqrt
@@ -11,7 +11,8 @@ from typing import NamedTuple
 
 from pacman_engine.layout import Cell
 from pacman_engine.teams.faults import Side
-from tournament.results.statistics.team_maps import TeamMap
+from tournament.domain.agents.models import Team
+from tournament.results.statistics.team_maps import Example, TeamMap
 from tournament.web.layouts.svg import CELL, Drawing
 from tournament.web.statistics.links import Link, Links
 from tournament.web.statistics.text import matches, number_of, times
@@ -32,6 +33,7 @@ class MapPicture:
 
     map: TeamMap
     links: Links
+    team_of_entry: Mapping[int, Team]
 
     @cached_property
     def drawing(self) -> Drawing:
@@ -72,7 +74,8 @@ class MapPicture:
     def description(self) -> str:
         """The text alternative, which also serves as the card's finding."""
         found, deaths = self.map, self.map.deaths
-        where = f"{matches(found.matches)} on {found.layout.name}"
+        colour = "" if found.is_turned else f" as {found.side}"
+        where = f"{matches(found.matches)}{colour} on {found.layout.name}"
         if not deaths:
             return f"In {where}, it was never eaten."
         cell, number = deaths.most_common(1)[0]
@@ -96,10 +99,15 @@ class MapPicture:
         found = []
         for cell, number in self.map.deaths.most_common(_MAX_LISTED):
             examples = sorted(self.map.examples[cell], reverse=True)
-            links = (Link(f"move {e.move}", self.links.watch(e.match, e.move)) for e in examples)
+            links = map(self._link, (one for one in examples if one.match.has_replay))
             shown = [link for link in links if link.url][:_MAX_EXAMPLES]
             found.append((f"Eaten {times(number)} on {cell}", shown))
         return found
+
+    def _link(self, example: Example) -> Link:
+        _, match, move = example
+        text = f"vs {self.team_of_entry[match.opponent]} as {match.side}, move {move}"
+        return Link(text, self.links.watch(match.pk, move))
 
 
 class LayoutChoice(NamedTuple):

@@ -46,7 +46,6 @@ class StatisticsPage:
         text += f", {total.void:,} void." if total.void else "."
         if overview.is_single:
             return text
-        return (
-            f"{counted(len(overview.tournaments), 'tournament')} with {text} A team's figures cover"
-            " its newest submission under the newest rules."
-        )
+        is_league = len({one.series_id or -one.pk for one in overview.tournaments}) == 1
+        sources = counted(len(overview.tournaments), "run" if is_league else "tournament")
+        return f"{sources} with {text} A team's figures cover its newest submission."

@@ -42,7 +42,7 @@ class Circles:
 
 def upsets_card(audience: Audience) -> Card | None:
     overview = audience.overview
-    found, tournament, teams = overview.surprises, overview.newest, overview.team_of_entry
+    found, tournament, teams = overview.surprises, overview.main, overview.team_of_entry
     if not found.decided:
         return None
     underdog = "lower seed" if tournament.is_knockout else "lower-ranked team"
@@ -66,6 +66,9 @@ def upsets_card(audience: Audience) -> Card | None:
         )
         for one in found.top_upsets
     ]
+    notes = ["Wins by forfeit count."]
+    notes += ["The list has the largest upsets."] * (found.upsets > len(bars))
+    notes += [] if overview.is_single else [f"This card covers only {tournament}."]
     circles = [[teams[entry].name for entry in group] for group in found.top_circles]
     return Card(
         "upsets",
@@ -73,7 +76,7 @@ def upsets_card(audience: Audience) -> Card | None:
         finding,
         [bars] if bars else [],
         chart=Circles(circles) if circles else None,
-        note="" if overview.is_single else f"This card covers only {tournament}.",
+        note=" ".join(notes),
     )
 
 

@@ -18,6 +18,7 @@ from tournament.web.statistics.scatter import Axis, Point, Scatter
 from tournament.web.statistics.text import habit_unit, habit_value, joined, signed_correlation
 
 WITHOUT_FORFEITS = "Averages leave out forfeits and matches with a ruling."
+_WIN_RATE = f"A draw is half a win. {WITHOUT_FORFEITS}"
 _SHORTEST_TIME = 1e-6
 _GROUPS = ("Least computing", "Middle", "Most computing")
 
@@ -94,7 +95,7 @@ def styles_card(audience: Audience) -> Card | None:
     }
     table = _table(
         audience,
-        ["Matches", "Points", *(habit.label for habit in shown)],
+        ["Matches", "Win rate", *(habit.label for habit in shown)],
         lambda one: [
             f"{one.played_out:,}",
             f"{one.share_of_points:.0%}" if one.played_out else habit_value(across, None),
@@ -102,6 +103,7 @@ def styles_card(audience: Audience) -> Card | None:
         ],
     )
     known = {one: value for one, value in ys.items() if one.mean(up) is not None}
+    missing = " A team that never brought food home is at 0." * (len(known) < len(ys))
     most, longest = max(xs, key=xs.__getitem__), max(known, key=known.__getitem__)
     finding = (
         f"The teams spend between {min(xs.values()):.0%} and {xs[most]:.0%} of their turns in"
@@ -113,7 +115,7 @@ def styles_card(audience: Audience) -> Card | None:
         "How the teams play",
         finding,
         chart=Scatter(_points(audience, places), _axis(across, xs), _axis(up, ys), table),
-        note=f"Each dot is a team, and a larger one won more often. {WITHOUT_FORFEITS}",
+        note=f"Each dot is a team, and a larger one won more often.{missing} {_WIN_RATE}",
         is_wide=True,
     )
 
@@ -140,7 +142,7 @@ def habits_card(audience: Audience) -> Card | None:
         bars.append(Bar(habit.label, text, parts, tick="50", is_finding=is_clear))
     teams = max(link.correlation.teams for link in links.values())
     note = (
-        f"Rank correlation with the share of points, over {teams:,} teams. A bar to the right means"
+        f"Rank correlation with the win rate, over {teams:,} teams. A bar to the right means"
         " that teams with more of it win more. That does not prove a cause."
     )
     return Card("habits", title, finding, [bars], note=note)
@@ -165,7 +167,7 @@ def computing_card(audience: Audience) -> Card | None:
     else:
         finding = "More computing does not clearly go with winning."
     value = signed_correlation(link.correlation.value) if link else ""
-    note = value and f"Rank correlation: {value}, over {len(times):,} teams."
+    note = value and f"Rank correlation: {value}, over {len(times):,} teams. {_WIN_RATE}"
     title, order = "Does more computing pay?", sorted(times, key=times.__getitem__)
     if not audience.is_staff:
         bars = [_group_bars(order, times)] if len(order) >= 2 * len(_GROUPS) else []
@@ -175,10 +177,10 @@ def computing_card(audience: Audience) -> Card | None:
     chart = Scatter(
         _points(audience, places),
         Axis.logarithmic("Time per move", [*times.values()], format_seconds),
-        Axis.linear("Share of points", [0, 1], "{:.0%}".format),
+        Axis.linear("Win rate", [0, 1], "{:.0%}".format),
         _table(
             audience,
-            ["Time per move", "Points"],
+            ["Time per move", "Win rate"],
             lambda one: (
                 [format_seconds(times[one]), f"{one.share_of_points:.0%}"]
                 if one in times
@@ -197,6 +199,6 @@ def _group_bars(order: list[TeamStatistics], times: dict[TeamStatistics, float])
         played = sum(one.played_out for one in group)
         share = sum(one.share_of_points * one.played_out for one in group) / played
         time = format_seconds(median(times[one] for one in group))
-        text = f"{share:.0%} of {played:,} points"
+        text = f"won {share:.0%} of {played:,}"
         bars.append(Bar(f"{label}, about {time} a move", text, segments([(share, "plain")], 1)))
     return bars

@@ -15,12 +15,12 @@ from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.domain.tournaments.states import STARTED_STATES, EntryState, TournamentState
 from tournament.domain.tournaments.visibility import not_hidden
 from tournament.results.statistics import team_maps
-from tournament.results.statistics.overview import Overview, TeamStatistics
+from tournament.results.statistics.overview import Overview, TeamStatistics, is_same_game
 from tournament.web.common.access import may
 from tournament.web.statistics.cards import Card
 from tournament.web.statistics.coach import Coach
 from tournament.web.statistics.links import SiteLinks
-from tournament.web.statistics.map_card import LayoutChoice, MapChart, MapPicture
+from tournament.web.statistics.map_card import LayoutChoice, MapChart
 from tournament.web.statistics.scopes import Scope, league_scope, tournament_scope
 from tournament.web.statistics.text import gaps, layout_label, matches, record_text
 
@@ -60,12 +60,12 @@ def team_cards(request: HttpRequest, team: Team) -> TeamCards | None:
     overview, choices = Overview(scope.tournaments), _choices(entries, source)
     own = overview.of_team(team.pk)
     if own is None:
-        lead = "" if overview.pending else f"No match of {team} counts in {source}."
+        lead = "" if overview.pending else f"{team} has no matches to show in {source}."
         return TeamCards(lead, [], gaps(overview), choices)
     coach = Coach(overview, own, SiteLinks(scope.query))
     cards = coach.public_cards(_map(request, coach, scope))
     if allowed(request.user, Resource.LOGS, team):
-        previous = _previous(entries, own, overview.newest, with_hidden=with_hidden)
+        previous = _previous(entries, own, overview.main, with_hidden=with_hidden)
         cards += coach.private_cards(previous)
     runs = f"{len(own.parts):,} runs of " if len(own.parts) > 1 else ""
     void = f", and {own.record.void:,} void" if own.record.void else ""
@@ -131,11 +131,11 @@ def _map(request: HttpRequest, coach: Coach, scope: Scope) -> MapChart:
         )
         for name in sorted({*coach.layouts, layout})
     ]
-    return MapChart([MapPicture(one, coach.links) for one in maps], choices)
+    return MapChart(coach.pictures(maps), choices)
 
 
 def _previous(
-    entries: Sequence[Entry], own: TeamStatistics, newest: Tournament, *, with_hidden: bool
+    entries: Sequence[Entry], own: TeamStatistics, main: Tournament, *, with_hidden: bool
 ) -> TeamStatistics | None:
     """Return the statistics of the submission that played the same game before this one."""
     start = next(n for n, one in enumerate(entries) if one.pk in own.parts)
@@ -145,7 +145,7 @@ def _previous(
         if one.agent_id != own.agent
         and one.is_active
         and (with_hidden or not one.tournament.is_hidden)
-        if (one.tournament.rules, one.tournament.length) == (newest.rules, newest.length)
+        if is_same_game(one.tournament, main)
     ]
     played = [one.tournament for one in earlier if one.agent_id == earlier[0].agent_id]
     shown = [one.in_full() if with_hidden else one for one in played[:_MAX_PREVIOUS_TOURNAMENTS]]

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pacman_engine.match.analysis.figures import Habit
-from tournament.core.plurals import counted
-from tournament.results.statistics.findings import Weakness
+from tournament.core.plurals import counted, listed
+from tournament.results.statistics.findings import Failure, Weakness
 from tournament.results.statistics.overview import Overview
 from tournament.results.statistics.sums import Record
 from tournament.results.team_matches import RANDOM_MAZES
@@ -66,6 +66,15 @@ def weak_layout_text(weakness: Weakness) -> str:
     return weakness_text(weakness, f"on {layout_label(weakness.name)}", "elsewhere")
 
 
+def failure_text(failure: Failure) -> str:
+    own, rest = failure.record, failure.rest
+    return (
+        f"{failure.team.team} forfeited {own.forfeited:,} of {matches(own.matches)} on"
+        f" {listed([*map(layout_label, failure.layouts)], 6)}, but {rest.forfeited:,} of"
+        f" {rest.matches:,} elsewhere."
+    )
+
+
 def gaps(overview: Overview) -> list[str]:
     """Return a sentence for each kind of match that the figures lack."""
     counting, lost = (overview.lacking(is_counting=one) for one in (True, False))
@@ -75,4 +84,14 @@ def gaps(overview: Overview) -> list[str]:
         f"Styles and maps lack {number_of(lost, 'older match', 'older matches')}, for which no"
         " replay was left to count.": lost,
     }
-    return [text for text, number in notes.items() if number]
+    return [text for text, number in notes.items() if number] + _other_games(overview)
+
+
+def _other_games(overview: Overview) -> list[str]:
+    others = [one.name for one in overview.tournaments if one not in overview.comparable]
+    if not others:
+        return []
+    return [
+        f"The teams' figures leave out {listed(others, 3)}, whose rules or match length differ from"
+        f" those of {overview.main}."
+    ]

@@ -3,7 +3,6 @@
 import json
 import random
 from itertools import combinations, count
-from unittest.mock import patch
 
 from pacman_engine.job.outcome import job_outcome
 from pacman_engine.match.analysis.figures import FIGURES
@@ -17,7 +16,7 @@ from tournament.results.statistics.counted_matches import (
     CountedPairing,
     CountedTournament,
 )
-from tournament.results.statistics.overview import Overview, TeamStatistics
+from tournament.results.statistics.overview import Overview, _Entry
 from tournament.results.statistics.stored_summaries import Summaries
 from tournament.results.statistics.summary import summarise
 
@@ -33,7 +32,7 @@ def match_of(score, *, red_is_first=True, layout="a", starter=0, story=(0, 0, 0)
     return CountedMatch(
         *(next(_keys), red_is_first, layout, "red" if score > 0 else "blue" if score else "draw"),
         *("fault" if faults else "length", given.get("ruling", ""), score, 1000),
-        *(given.get("fingerprint", ""), faults),
+        *(given.get("fingerprint", ""), True, faults),
         Measurement(starter, figures, Story(*story, given.get("last_score", 1000)), times),
     )
 
@@ -45,7 +44,7 @@ def pairing_of(first, second, matches):
     outcome = job_outcome(played)
     winner = {0: "first", 1: "second", None: "draw"}[outcome["winner"]]
     result = JobResult(first, second, winner, outcome["score"], *outcome["wins"])
-    return CountedPairing(next(_keys), result, True, matches)
+    return CountedPairing(next(_keys), result, matches)
 
 
 def round_robin(rng, teams, layouts, play):
@@ -72,22 +71,19 @@ def overview_of(*runs, **settings):
         {team for run in runs for one in run for team in (one.result.first, one.result.second)}
     )
     teams = {key: Team(pk=key, name=f"T{key}", slug=f"t{key}") for key in keys}
-    entries = {key: Entry(pk=key, team=teams[key], agent_id=key, number=key) for key in keys}
-    tournaments = [Tournament(pk=n, name=f"Run {n}", **settings) for n in range(1, len(runs) + 1)]
-    summaries = {
-        one.pk: json.loads(json.dumps(summarise(CountedTournament(one, entries, run))))
-        for one, run in zip(tournaments, runs, strict=True)
-    }
-    overview = Overview(tournaments, Summaries(summaries))
-    found = [
-        TeamStatistics(
-            *(teams[key], key, 1),
-            {key + 1000 * n: one["teams"][str(key)] for n, one in enumerate(summaries.values())},
+    tournaments, summaries, rows = [], {}, []
+    for number, run in enumerate(runs, 1):
+        entries = {key: Entry(pk=key, team=teams[key], agent_id=key, number=key) for key in keys}
+        tournaments.append(Tournament(pk=number, name=f"Run {number}", **settings))
+        summary = json.loads(
+            json.dumps(summarise(CountedTournament(tournaments[-1], entries, run)))
         )
-        for key in keys
-    ]
-    with patch.object(Overview, "_submissions", return_value=found):
-        assert overview.teams
+        offset = 1000 * (number - 1)  # Each run has its own entries.
+        summary["teams"] = {str(int(key) + offset): one for key, one in summary["teams"].items()}
+        rows += [_Entry(number, key + offset, teams[key], key, 1) for key in keys]
+        summaries[number] = summary
+    overview = Overview(tournaments, Summaries(summaries))
+    overview._entries = rows
     return overview
 
 

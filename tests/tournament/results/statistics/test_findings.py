@@ -55,10 +55,12 @@ def test_errors_are_blamed_on_layouts_only_if_they_depend_on_them():
         return forfeit_by(1, red) if 1 in (red, blue) and layout < "g" else rng.choice([5, -5])
 
     size = {"teams": 14, "layouts": 10}
-    team = simulate(0, play, **size).of_team(1)
-    assert findings.failing_layouts(team) == [name for name in team.layouts if name < "g"]
-    teams = (simulate(seed, crashing, **size).of_team(1) for seed in range(20))
-    assert not any(map(findings.failing_layouts, teams))
+    overview = simulate(0, play, **size)
+    for (found,) in (findings.failures(overview), findings.failures(overview, overview.of_team(1))):
+        assert found.layouts == [name for name in found.team.layouts if name < "g"]
+        assert (found.record.forfeited, found.rest.forfeited) == (found.record.matches, 0)
+    for overview in (simulate(seed, crashing, **size) for seed in range(20)):
+        assert not findings.failures(overview, overview.of_team(1))
 
 
 def unequal(rng, red, blue, layout, starter):
@@ -71,6 +73,7 @@ def claims(overview):
     page = any(
         [
             findings.weak_layouts(overview),
+            findings.failures(overview),
             findings.has_advantage(overview, total.red, total.blue),
             findings.has_advantage(overview, total.first_mover, total.second_mover),
             findings.prone_layouts(overview, lambda one: one.drawn),
@@ -80,7 +83,7 @@ def claims(overview):
     teams = [
         findings.weak_layouts(overview, one)
         or findings.weak_colour(one)
-        or findings.failing_layouts(one)
+        or findings.failures(overview, one)
         for one in overview.teams
     ]
     return page, sum(map(bool, teams))

@@ -47,7 +47,7 @@ def test_a_dull_match_a_forfeit_or_a_ruling_is_no_highlight(dull):
 def test_one_pairing_is_shown_once_and_only_while_it_has_replays():
     pairing = won_by(8, 1, match_of(2, story=(20, 4, 980), **BUSY))
     assert [kind for kind, _ in chosen(pairing)] == ["comeback"]
-    pairing.has_replays = False
+    pairing.matches = [one._replace(has_replay=False) for one in pairing.matches]
     assert chosen(pairing) == []
 
 

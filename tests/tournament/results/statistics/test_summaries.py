@@ -11,6 +11,7 @@ from pacman_engine.match.analysis.measurement import Measurement
 from tests.pacman_engine.match.analysis.independent_count import count_side
 from tests.tournament.built_once import built_once
 from tests.tournament.factories import add_agent, make_teams, make_tournament
+from tests.tournament.knockouts import play_knockout, started_knockout
 from tests.tournament.pipeline.real_tournament import (
     make_builtin_teams,
     run_master,
@@ -252,3 +253,19 @@ def test_matches_are_counted_before_their_replays_expire(old, course, settings, 
     deaths = sum(count_side(one, side)[0]["deaths"] for one in replays.values() for side in SIDES)
     assert sum(one.record.deaths for one in found.teams) == deaths > 0
     assert drawn(found, found.teams[0].team, "even")[0].matches == 6
+
+
+def test_a_small_tournament_with_another_game_does_not_displace_the_class():
+    teams = make_teams(5)
+    whole, small = recorded_tournament(teams), recorded_tournament(teams[:2], "Small", length=99)
+    found = overview(small, whole)
+    assert (found.main, found.comparable, len(found.teams)) == (whole, [whole], 5)
+
+
+def test_only_seeds_that_come_from_ranks_can_be_upset():
+    teams = make_builtin_teams("baseline", "greedy", "wanderer", "homebound")
+    drawn_at_random = started_tournament(teams, name="First", system="knockout")
+    play_knockout(max)
+    seeded = started_knockout(teams)
+    play_knockout(max)
+    assert [overview(one).surprises.upsets for one in (drawn_at_random, seeded)] == [0, 3]

@@ -16,10 +16,13 @@ from tournament.classroom.disputes.services import apply_ruling
 from tournament.classroom.series.models import Series
 from tournament.core.background import work_queue
 from tournament.domain.agents.models import Team
-from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
+from tournament.domain.tournaments.actions import Action
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import HIDDEN, Job, Match, Tournament
 from tournament.pipeline.controls import set_visibility
 from tournament.results.replays.models import Gif
 from tournament.results.statistics.models import MatchFigures
+from tournament.web.static_report.private_files import write_private_files
 from tournament.web.static_report.report import write_report
 
 pytestmark = pytest.mark.django_db
@@ -74,7 +77,7 @@ def test_a_highlight_has_a_gif_and_opens_at_its_deciding_move(cup, anonymous):
     tree, match = page(anonymous, CUP), cup.comeback
     winner = (match.red if match.score > 0 else match.blue).team
     assert f"{winner} came back from 20" in text(tree, "highlights")
-    assert tree.xpath("//*[@id='highlights']//a/@href") == [f"/matches/{match.pk}/#move=230"]
+    assert tree.xpath("//*[@id='highlights']//a/@href") == [f"/matches/{match.pk}/#move=190"]
     (gif,) = tree.xpath("//*[@id='highlights']//img/@src")
     assert anonymous.get(gif).getvalue().startswith(b"GIF")
 
@@ -206,3 +209,26 @@ def test_the_report_has_the_same_findings_and_its_links_work(cup, anonymous, tmp
         for link in tree.xpath("//main//a/@href | //main//img/@src"):
             assert (path.parent / urlsplit(link).path).exists(), link
     assert "Forfeited" in text(tree, "results")
+
+
+def test_a_teams_private_page_has_its_time_and_the_report_does_not(cup, tmp_path):
+    write_private_files(cup, tmp_path / "private")
+    write_report(cup, tmp_path / "report")
+    assert "0.75 s" in (tmp_path / "private/night-owls/index.html").read_text("utf-8")
+    assert not any("0.75 s" in one.read_text("utf-8") for one in tmp_path.glob("report/**/*.html"))
+
+
+def test_a_map_of_unequal_halves_has_a_sentence_for_each_colour(cup, anonymous):
+    team = Team.objects.get(entries__number=3)
+    finding = page(anonymous, f"/teams/{team.slug}/?map=uneven").xpath("string(//*[@id='map']//p)")
+    found = re.findall(r"(\d+) match\w* as (\w+)", finding)
+    assert (sum(int(n) for n, _ in found), [side for _, side in found]) == (3, ["red", "blue"])
+
+
+def test_nothing_links_to_a_pruned_replay(cup, client_of, bob):
+    links = "//*[@id='map' or @id='time']//a[contains(@href, '#move=')]"
+    assert page(client_of(bob), TEAM).xpath(links)
+    Job.objects.update(pruned_after_days=30)
+    record(tournament=cup, action=Action.PRUNED, sentence="Pruned.")
+    tree = page(client_of(bob), TEAM)
+    assert (tree.xpath(links), set(cards(tree))) == ([], PUBLIC | {"time"})

@@ -305,6 +305,8 @@ class Entry(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="entries")
     agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, related_name="entries")
     number = models.PositiveSmallIntegerField()  # in a knockout, the seed
+    # Set if that seed is known to come from a rank, and not from a random choice.
+    has_earned_seed = models.BooleanField(default=False, db_default=False, editable=False)
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
     # Set if the team was removed from all runs of the series, so that it enters no further run.
