@@ -1,6 +1,6 @@
 """The results that every installation of this version should get. `make expected` updates them."""
 
-IMAGE = "a453007ec298780d4b6f53ca627fc6b5c3e8f97f528ab39a81a991a6260e10f2"
+IMAGE = "3f4a0d6aef1ab40e3f4ce7dac507e010956143977d5d3c9a584a66281f15520c"
 """The SHA-256 of the runtime image without numpy."""
-DEMO_FINGERPRINT = "295f326668f63b1afc568c573988fea441e81533b4b56986b1cbd911f6777076"
+DEMO_FINGERPRINT = "80143c2142acff877513229e863bf77a99853409622b36a52fe58f589087022d"
 """The fingerprint that `make demo` prints."""

@@ -9,14 +9,13 @@ from __future__ import annotations
 from datetime import timedelta
 
 from django.db import transaction
-from django.db.models import Count, Exists, OuterRef, Q, Subquery
-from django.db.models.functions import Coalesce
+from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 
 from tournament.core.background import work, work_queue
 from tournament.core.database.transactions import snapshot
-from tournament.domain.tournaments.models import AuditEvent, Match, Tournament
-from tournament.domain.tournaments.states import LIVE_STATES
+from tournament.domain.tournaments.models import Job, Match, Tournament
+from tournament.domain.tournaments.states import LIVE_STATES, JobState
 from tournament.domain.tournaments.visibility import withholding
 from tournament.results.replays.gif_rendering import get_or_queue_gif, render_now
 from tournament.results.replays.models import Gif
@@ -24,8 +23,8 @@ from tournament.results.statistics.counted_matches import load_counted
 from tournament.results.statistics.match_figures import count_all, count_next_batch
 from tournament.results.statistics.models import Recount, StoredSummary
 from tournament.results.statistics.stored_summaries import (
-    event_counts,
     finished_job_counts,
+    uncorrected_rows,
     valid_rows,
 )
 from tournament.results.statistics.summary import VERSION, Summary, highlights_of, summarise
@@ -45,20 +44,19 @@ def due() -> list[Tournament]:
     free = MAX_UNFINISHED - sum(state != work.WorkState.FAILED for state in tasks.values())
     if free <= 0:
         return []
-    events = AuditEvent.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
-    stored = StoredSummary.objects.filter(tournament=OuterRef("pk"), cutoff=None, version=VERSION)
-    started = Tournament.objects.filter(course__deleted_at=None).exclude(started_at=None)
+    complete = Q(tournament=OuterRef("pk"), cutoff=None, version=VERSION, resume_after=None)
+    finished = Job.objects.filter(tournament=OuterRef("pk"), state=JobState.DONE)
+    played = Tournament.objects.filter(Exists(finished), course__deleted_at=None)
     candidates: list[Tournament] = list(
-        started.exclude(pk__in=tasks)
-        .alias(logged=Coalesce(Subquery(events.annotate(n=Count("pk")).values("n")), 0))
-        .annotate(was_counted=Exists(stored.filter(resume_after=None)))
+        played.exclude(pk__in=tasks)
+        .alias(was_counted=Exists(StoredSummary.objects.filter(complete)))
         .filter(
-            ~Exists(stored.filter(events=OuterRef("logged"), resume_after=None))
-            | Q(state__in=LIVE_STATES)
-            | withholding()
+            ~Exists(uncorrected_rows().filter(complete)) | Q(state__in=LIVE_STATES) | withholding()
         )
         .order_by("-was_counted", "-started_at")
     )
+    if not candidates:
+        return []
     outdated = _outdated([one.in_full() for one in candidates])
     outdated |= _outdated([one for one in candidates if one.visibility.status == "frozen"])
     return [one for one in candidates if one.pk in outdated][:free]
@@ -121,7 +119,7 @@ def _summaries(pk: int, resume_after: int | None) -> list[StoredSummary]:
                 tournament=view,
                 cutoff=view.cutoff,
                 version=VERSION,
-                events=event_counts([view])[pk],
+                events=view.events.count(),
                 jobs=finished_job_counts([view])[pk],
                 resume_after=resume_after,
                 document=summarise(*load_counted([view])),

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from django.db.models import Count
+from django.db.models import Count, OuterRef, QuerySet, Subquery
+from django.db.models.functions import Coalesce
 
 from pacman_engine.job.documents import MATCHES_PER_JOB
 from tournament.core.database.transactions import snapshot
@@ -34,10 +35,11 @@ class Summaries:
     counting: set[int] = field(default_factory=set)
 
 
-def event_counts(tournaments: Sequence[Tournament]) -> dict[int, int]:
-    events = AuditEvent.objects.filter(tournament__in=tournaments).order_by()
-    counts = dict(events.values_list("tournament").annotate(Count("pk")))
-    return {one.pk: counts.get(one.pk, 0) for one in tournaments}
+def uncorrected_rows() -> QuerySet[StoredSummary]:
+    """Return the summaries in today's format whose tournaments have logged no event since."""
+    events = AuditEvent.objects.filter(tournament=OuterRef("tournament")).order_by()
+    logged = Subquery(events.values("tournament").annotate(n=Count("pk")).values("n"))
+    return StoredSummary.objects.filter(version=VERSION, events=Coalesce(logged, 0))
 
 
 def finished_job_counts(tournaments: Sequence[Tournament]) -> dict[int, int]:
@@ -50,12 +52,12 @@ def valid_rows(
     tournaments: Sequence[Tournament], *, with_documents: bool = True
 ) -> dict[int, StoredSummary]:
     """Return the stored summaries that have the tournaments' visible results and corrections."""
-    events, cutoffs = event_counts(tournaments), {one.pk: one.cutoff for one in tournaments}
-    rows = StoredSummary.objects.filter(tournament__in=events, version=VERSION)
+    cutoffs = {one.pk: one.cutoff for one in tournaments}
+    rows = uncorrected_rows().filter(tournament__in=cutoffs)
     return {
         row.tournament_id: row
         for row in (rows if with_documents else rows.defer("document"))
-        if (row.events, row.cutoff) == (events[row.tournament_id], cutoffs[row.tournament_id])
+        if row.cutoff == cutoffs[row.tournament_id]
     }
 
 

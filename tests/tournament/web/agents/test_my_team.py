@@ -28,7 +28,8 @@ __all__ = ["agent", "play"]
 pytestmark = pytest.mark.django_db
 TABS = [
     "/my-team/",
-    *(f"/my-team/{tab}/" for tab in ("submissions", "results", "practice", "grades", "members")),
+    *(f"/my-team/{tab}/" for tab in ("submissions", "results", "statistics")),
+    *(f"/my-team/{tab}/" for tab in ("practice", "grades", "members")),
 ]
 
 
@@ -172,9 +173,9 @@ def test_notes_and_changes_are_shown_to_the_team_only(agent, member, bobs_team, 
     assert "faster" not in anonymous.get(bobs_team.get_absolute_url()).text
 
 
-def test_the_pairings_of_a_cancelled_tournament_are_not_listed(play, bobs_team, anonymous):
+def test_the_pairings_of_a_cancelled_tournament_are_not_listed(play, member):
     tournament = play([None], state="running")
     pairing = tournament.jobs.get().get_absolute_url()
-    assert pairing in anonymous.get(bobs_team.get_absolute_url()).text
+    assert pairing in member.get("/my-team/").text
     Tournament.objects.update(state="cancelled")
-    assert pairing not in anonymous.get(bobs_team.get_absolute_url()).text
+    assert pairing not in member.get("/my-team/").text

@@ -49,6 +49,9 @@ def store_replays(tournament):
         names = {"red": match.red.team.name, "blue": match.blue.team.name}
         match.replay_sha256 = store.put(json.dumps(random_replay(number) | names).encode())
     Match.objects.bulk_update(matches, ["replay_sha256"])
+    played = random_replay(0)["layout"]
+    names = sorted({match.layout_name for match in matches})
+    tournament.jobs.update(spec={"matches": [{"layout_name": n, "layout": played} for n in names]})
     return tournament
 
 
