@@ -1,7 +1,7 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-mysql test-all slow-list durations mutants lint bench soak worker pins expected screenshots
+.PHONY: help demo demo-volunteers up check test-affected test test-slow test-db test-ci test-mysql test-all slow-list durations mutants lint bench soak worker pins expected screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
@@ -38,6 +38,10 @@ test-slow: ## Run the slow tests that need only Python, except the most expensiv
 test-db: ## Run the database tests on MariaDB
 	@scripts/setup.sh test-db
 	@scripts/test.sh database
+
+test-ci: ## Run `make test`, `make test-db` and `make test-slow` side by side
+	@scripts/setup.sh test-db
+	@scripts/test.sh ci
 
 test-mysql: ## Run the database tests on MySQL (needs micromamba, mamba or conda)
 	@scripts/setup.sh test-db

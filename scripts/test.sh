@@ -6,6 +6,7 @@
 #        scripts/test.sh test       `check`, and the end-to-end tests marked `journey`
 #        scripts/test.sh slow       the tests in tests/slow_tests.txt
 #        scripts/test.sh database   the `database` tests on MariaDB
+#        scripts/test.sh ci         `test`, `database` and `slow` in one pass, which leaves no core idle
 #        scripts/test.sh mysql      the `database` tests on MySQL
 #        scripts/test.sh all        everything
 # `all` lists the tests whose programs could not be installed. With REQUIRE_ALL=1, it then fails.
@@ -74,10 +75,11 @@ affected) affected ;;
 test) suites lint quick journey ;;
 slow) suites slow ;;
 database) suites mariadb ;;
+ci) suites lint quick journey mariadb slow ;;
 mysql) suites mysql ;;
 all) everything ;;
 *)
-    echo "Usage: $0 check|affected|test|slow|database|mysql|all" >&2
+    echo "Usage: $0 check|affected|test|slow|database|ci|mysql|all" >&2
     exit 2
     ;;
 esac
