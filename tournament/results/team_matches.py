@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet, TextChoices
@@ -36,6 +37,15 @@ class MatchCounts(NamedTuple):
     won: int
     drawn: int
     lost: int
+
+
+class _OwnEntry(NamedTuple):
+    """One of the team's entries, with its tournament's ID, state and layouts."""
+
+    pk: int
+    tournament: int
+    state: str
+    layouts: list[str]
 
 
 @dataclass(frozen=True)
@@ -84,19 +94,25 @@ class TeamMatches:
             found = Match.objects.filter(counts, self._has_result(self.result))
         return found.filter(self._has_layout(), self._plays(self.colour) if self.colour else Q())
 
-    def _entries(self) -> QuerySet[Entry]:
-        return Entry.objects.filter(
+    @cached_property
+    def _entries(self) -> list[_OwnEntry]:
+        """The selected entries. As a subquery, they would be compiled a dozen times per query."""
+        entries = Entry.objects.filter(
             Q(tournament=self.tournament) if self.tournament else Q(),
             Q(tournament__series=self.league) if self.league else Q(),
             team=self.team,
         )
+        rows = entries.order_by().values_list(
+            "pk", "tournament", "tournament__state", "tournament__layouts"
+        )
+        return [_OwnEntry(*row) for row in rows]
 
     def _jobs(self) -> QuerySet[Job]:
         own = self._as_side("first", "second") | self._as_side("second", "first")
         return jobs_with_results(own, with_hidden=self.with_hidden)
 
     def _is_own(self, path: str) -> Q:
-        return Q(**{f"{path}__in": self._entries().values("pk")})
+        return Q(**{f"{path}__in": [one.pk for one in self._entries]})
 
     def _as_side(self, own: str, other: str) -> Q:
         """Return a filter for the selected jobs in which the team is `own`, "first" or "second"."""
@@ -110,8 +126,9 @@ class TeamMatches:
 
     def _job_counts(self) -> Q:
         # With this condition on the jobs, SQLite would scan the jobs of every tournament.
-        is_valid = Q() if self.tournament else Q(tournament__state__in=STARTED_STATES)
-        entries = self._entries().filter(is_valid).values("pk")
+        entries = [
+            one.pk for one in self._entries if self.tournament or one.state in STARTED_STATES
+        ]
         first, second = (COUNTS_FOR[side] & Q(**{f"{side}__in": entries}) for side in _SIDES)
         return COUNTED & (first | second)
 
@@ -139,8 +156,8 @@ class TeamMatches:
         if self.layout != RANDOM_MAZES:
             return Q(layout_name=self.layout) if self.layout else Q()
         by_layouts = defaultdict(list)
-        for pk, names in self._entries().values_list("tournament", "tournament__layouts"):
-            by_layouts[frozenset(names)].append(pk)
+        for one in self._entries:
+            by_layouts[frozenset(one.layouts)].append(one.tournament)
         is_listed = Q(pk__in=[])
         for names, tournaments in by_layouts.items():
             is_listed |= Q(job__tournament__in=tournaments, layout_name__in=names)

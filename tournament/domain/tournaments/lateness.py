@@ -39,6 +39,7 @@ def days_late(tournaments: Iterable[Tournament]) -> dict[int, int]:
         .annotate(entry=Subquery(entry.values("pk")[:1]))
         .annotate(code=Subquery(entry.values("agent__sha256")[:1]))
         .annotate(first_upload=Subquery(_uploads(OuterRef("team"), OuterRef("code"))[:1]))
+        .order_by()
     )
     found = {one.entry: _days_late_at(one, one.first_upload) for one in penalised if one.entry}
     return {entry: days for entry, days in found.items() if days}

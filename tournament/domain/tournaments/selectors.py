@@ -85,13 +85,12 @@ def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> Query
 
 def job_with_matches(pk: int) -> Job | None:
     """Return a job with its teams, matches, faults and failed attempts loaded. Four queries."""
-    return (
+    jobs = (
         Job.objects.select_related("tournament", "first__team", "second__team")
         .select_related("first__agent", "second__agent")
         .prefetch_related("matches__faults", "lost_attempts")
-        .filter(pk=pk)
-        .first()
     )
+    return next(iter(jobs.filter(pk=pk).order_by()), None)
 
 
 def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:

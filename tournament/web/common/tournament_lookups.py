@@ -68,7 +68,7 @@ def get_match(request: HttpRequest, pk: int, matches: QuerySet[Match] | None = N
     if matches is None:
         related = ("job__tournament", "job__first__team", "job__second__team")
         matches = Match.objects.select_related(*related).defer("job__spec")
-    match = matches.filter(pk=pk).first()
+    match = next(iter(matches.filter(pk=pk).order_by()), None)
     if match is None or not _is_visible(request, match.job):
         _refuse(request, _staffed_courses(request))
     return match

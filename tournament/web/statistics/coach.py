@@ -129,8 +129,8 @@ class Coach:
             for name, record in shown.items()
         ]
         if rest := [record for name, record in own.layouts.items() if name not in shown]:
-            total = add_up(Record, rest)
-            layouts.append(self._bar(f"{len(rest):,} more", total, {"": total}, False))
+            others = add_up(Record, rest)
+            layouts.append(self._bar(f"{len(rest):,} more", others, {"": others}, False))
         return Card(
             *("results", "Layouts and colours", " ".join(sentences), [colours, layouts]),
             key=_RESULT_KEY,

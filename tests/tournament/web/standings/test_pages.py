@@ -76,7 +76,9 @@ def test_a_teams_tournament_history_is_paginated(anonymous):
     first, second = (
         anonymous.get(team.get_absolute_url(), {"page": page}).content.decode() for page in (1, 2)
     )
-    listed = [re.findall(r'href="/tournaments/[^/"]+/">([^<]+)</a>', one) for one in (first, second)]
+    listed = [
+        re.findall(r'href="/tournaments/[^/"]+/">([^<]+)</a>', one) for one in (first, second)
+    ]
     assert len(set(listed[0]) - {"first"}) == len(listed[0]) == TOURNAMENTS_PER_PAGE
     assert listed[1] == ["first"]
     assert "Page 2 of 2" in second
