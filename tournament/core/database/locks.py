@@ -143,6 +143,8 @@ EXCEPTIONS = {
     "replays.Gif": frozenset({"accounts.User", "standings.SiteTotals"}),
     "statistics.MatchFigures": frozenset({"accounts.User", "standings.SiteTotals"}),
     "tournaments.Match": frozenset({"accounts.User", "standings.SiteTotals"}),
+    # Skipping a run keeps its teams' extra time, and then deletes its draft, which has no recounts.
+    "statistics.Recount": frozenset({"agents.Team", "accounts.User"}),
     # `update_totals` inserts rows that refer to teams while it holds the site totals, and often the
     # actor of an audit event. A transaction that changes a team never goes on to lock the totals.
     # It may wait for a user's row, such as that of a member who joins or leaves.

@@ -215,4 +215,4 @@ def test_only_work_with_its_own_limits_may_outlast_a_lease(monkeypatch, settings
     monkeypatch.setattr(wakeups.app, "send_task", send_task)
     wakeups._publish((kind.name, 1) for kind in work_queue.kinds())
     long = {kind for kind, seconds in limits.items() if seconds > work.LEASE.total_seconds()}
-    assert long == {"checks", "rechecks", "timeouts", "similarity"}
+    assert long == {"checks", "rechecks", "timeouts", "similarity", "statistics"}

@@ -227,6 +227,7 @@ def test_random_mazes_are_one_layout_whose_map_shows_one_maze():
         assert (one.matches, one.layout.name in ("even", "RANDOM2")) == (1, False)
 
 
+@pytest.mark.django_db(transaction=True)
 def test_a_result_is_counted_when_it_is_validated_as_its_replay_would_be(runtime_image):
     started_tournament(make_builtin_teams("baseline", "greedy"), length=200)
     run_master(workers=1)
