@@ -7,6 +7,8 @@ from uuid import uuid4
 from django.apps import apps
 from django.db import transaction
 
+from pacman_engine.match.analysis.figures import FIGURES
+from pacman_engine.match.analysis.story import Story
 from tests.tournament.simulated_term import update_ratings
 from tournament.classroom.disputes.models import Contest
 from tournament.classroom.grades.models import CalculatedGrade, OverrideEvent, Recalculation
@@ -26,8 +28,14 @@ from tournament.domain.agents.models import (
 from tournament.domain.courses.enrolment import lock
 from tournament.domain.courses.models import Enrolment, InvitationMail
 from tournament.domain.tournaments.audit import record
-from tournament.domain.tournaments.models import Failure, ReplacedSubmission, TimeoutSearch
+from tournament.domain.tournaments.models import (
+    Failure,
+    ReplacedSubmission,
+    TimeoutSearch,
+    Tournament,
+)
 from tournament.results.notices.models import Notice, NoticeMail, StaffMessage, StaffMessageMail
+from tournament.results.statistics.models import MatchFigures
 
 
 def all_rows():
@@ -44,11 +52,16 @@ def fill_tournament(job, user):
     cup, entry = job.tournament, job.first
     cup.teams.add(entry.team)
     with transaction.atomic():
+        lock_rows(Tournament.objects.filter(pk=cup.pk))
+        cup.summaries.create(version=0, events=0, jobs=0, document={})
         record(tournament=cup, action="requeue", sentence="Requeued.", job=job)
         replaced = ReplacedSubmission.objects.create(entry=entry, agent=entry.agent)
     cup.late_choices.create(team=entry.team, agent=entry.agent, chosen_at=cup.created_at)
     cup.jobs.filter(first=entry).exclude(pk=job.pk).update(first_replaced=replaced)
     Failure.objects.create(job=job, attempt=1)
+    cup.recounts.create()
+    counts = [0, [[0] * len(FIGURES)] * 2, [0] * len(Story._fields), [None, None]]
+    MatchFigures.objects.get_or_create(match=job.matches.first(), defaults={"counts": counts})
     TimeoutSearch.objects.create(entry=entry, state="done")
     Contest.objects.create(job=job, team=entry.team, state="done")
     notice = Notice.objects.create(user=user, course=cup.course, key=str(uuid4()), tournament=cup)
