@@ -17,7 +17,7 @@ CONDITION = re.compile(r"{% (?:el)?if ")
 MAX_CONDITIONS, MAX_CONDITIONS_ON_A_LINE = 10, 2
 WITH_DECISIONS = {"grades/form.html"}
 """The marks form, which still decides in its template."""
-MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 437, 37
+MAX_UNCHECKED_FILES, MAX_UNDECLARED_VARIABLES = 435, 37
 """Lower these when you shorten the list. Never raise them."""
 
 
