@@ -325,8 +325,9 @@ def course() -> Iterator[str]:
     yield from difference("roles", dict(only.enrolments.values_list("user", "role")), roles)
     admitted = list(Volunteer.objects.filter(admitted=True))
     yield from difference("volunteers", list(Volunteer.objects.filter(courses=only)), admitted)
-    matches = Match.objects.exclude(job__tournament__state="cancelled").count()
-    yield from difference("statistics", matches_in_statistics(only), matches)
+    played = Match.objects.exclude(job__tournament__state="cancelled")
+    counted = played.filter(job__first__state="active", job__second__state="active")
+    yield from difference("statistics", matches_in_statistics(only), counted.count())
 
 
 def versions() -> Iterator[str]:
