@@ -236,6 +236,7 @@ def test_teams_that_do_nothing_leave_no_trace_and_cost_the_master_nothing(cup, r
     make_teams(3)
     at(1)
     before = (cup.events.count(), Notice.objects.count())
+    tick()  # queues the statistics of the results
     with CaptureQueriesContext(connection) as during:
         tick()
     at(73)
