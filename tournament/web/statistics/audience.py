@@ -1,4 +1,4 @@
-"""What the cards of a statistics page need to know about its reader."""
+"""The visitor's properties that the cards of a statistics page depend on."""
 
 from __future__ import annotations
 

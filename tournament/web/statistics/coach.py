@@ -56,7 +56,7 @@ class Coach:
 
     @property
     def mapped_layouts(self) -> list[str]:
-        """The same layouts, but with those last on which the team has only forfeits."""
+        """Layouts on which the team has only forfeits come last."""
         records = self.own.layouts
         return sorted(
             self.layouts, key=lambda name: records[name].forfeited == records[name].matches
