@@ -6,7 +6,8 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from math import ceil, sqrt
+from math import ceil, dist, sqrt
+from operator import attrgetter
 from typing import NamedTuple
 
 from pacman_engine.layout import Cell
@@ -17,14 +18,17 @@ from tournament.web.layouts.svg import CELL, Drawing
 from tournament.web.statistics.links import Link, Links
 from tournament.web.statistics.text import matches, number_of, times
 
-_SHADES, _MAX_LISTED, _MAX_EXAMPLES = 5, 3, 3
+_SHADES, _MAX_LISTED, _MAX_EXAMPLES, _MAX_MAJOR = 5, 3, 3, 8
 
 
 class Marker(NamedTuple):
+    """A cell's deaths. A phone has room only for the numbers of major markers, drawn larger."""
+
     x: int
     y: int
     radius: str
     deaths: int
+    is_major: bool
 
 
 @dataclass(frozen=True)
@@ -56,12 +60,18 @@ class MapPicture:
 
     @property
     def markers(self) -> list[Marker]:
+        """The markers in drawing order. Major ones are on top, and never on neighbouring cells."""
         deaths = self.map.deaths.most_common()
-        return [
-            Marker(x + CELL // 2, y + CELL // 2, f"{4 + 3 * sqrt((n - 1) / deaths[0][1]):.1f}", n)
-            for cell, n in reversed(deaths)
-            for x, y in [self._corner(cell)]
-        ]
+        major: list[Cell] = []
+        for cell, _ in deaths[:_MAX_MAJOR]:
+            if all(dist(cell, other) >= 2 for other in major):
+                major.append(cell)
+        markers = []
+        for cell, number in deaths:
+            x, y = (one + CELL // 2 for one in self._corner(cell))
+            radius = 4 + 3 * sqrt((number - 1) / deaths[0][1])
+            markers.append(Marker(x, y, f"{radius:.1f}", number, cell in major))
+        return sorted(markers, key=attrgetter("is_major", "deaths"))
 
     @property
     def caption(self) -> str:

@@ -2,11 +2,14 @@
 
 import random
 import re
-from itertools import combinations
+from itertools import combinations, product
+from math import dist
 
 import pytest
 from django.template.loader import render_to_string
 
+from pacman_engine.layout import load_layout
+from pacman_engine.teams.faults import Side
 from tests.tournament.results.statistics.simulated import (
     match_of,
     overview_of,
@@ -14,11 +17,13 @@ from tests.tournament.results.statistics.simulated import (
     simulate,
 )
 from tests.tournament.results.statistics.test_findings import fair, styled
+from tournament.results.statistics.team_maps import Example, TeamMap
+from tournament.web.layouts.svg import CELL
 from tournament.web.statistics import scatter
 from tournament.web.statistics.audience import Audience
 from tournament.web.statistics.coach import Coach
 from tournament.web.statistics.links import SiteLinks
-from tournament.web.statistics.map_card import MapChart
+from tournament.web.statistics.map_card import MapChart, MapPicture
 from tournament.web.statistics.page import StatisticsPage
 
 LINKS = SiteLinks({"tournament": "cup"})
@@ -119,6 +124,20 @@ def test_many_layouts_are_limited_and_still_add_up():
     (bars,) = cards_of(overview)["layouts"].bars
     assert len(bars) <= 17
     assert sum(int(numbers(bar.text)[-1]) for bar in bars) == 180
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_the_numbers_that_a_phone_shows_on_a_crowded_map_stay_apart_and_on_top(seed):
+    rng, found = random.Random(seed), TeamMap(load_layout("meadow"), Side.RED)
+    for cell in product(range(5, 11), range(3, 9)):
+        found.examples[cell].append(Example(rng.randint(1, 70), None, 1))
+    markers = MapPicture(found, LINKS, {}).markers
+    major = [one for one in markers if one.is_major]
+    assert sum(one.deaths for one in markers) == found.deaths.total()
+    assert len(major) > 1
+    assert markers[-len(major) :] == major
+    assert major[-1].deaths == max(found.deaths.values())
+    assert all(dist((a.x, a.y), (b.x, b.y)) >= 2 * CELL for a, b in combinations(major, 2))
 
 
 @pytest.mark.parametrize("teams", [3, 12, 200])
