@@ -90,7 +90,10 @@ def test_each_match_is_verified_with_the_submission_that_played_it(
 
     document, matches = export(page, "jobs"), export(page, "matches")["matches"]
     kept, added = document["jobs"]
-    assert matches[:3] == before
+    assert matches[:3] == [
+        {**row, "counts_for_red" if row["red"] == "Owls" else "counts_for_blue": False}
+        for row in before
+    ]
     assert kept["first_replaced" if kept["first"] == "Owls" else "second_replaced"] == 1
     assert (added["first"], added["one_sided"], added["first_replaced"]) == ("Owls", True, None)
     ((_, _, old_secret),) = document["replaced_secrets"]
