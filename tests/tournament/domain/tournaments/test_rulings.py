@@ -52,6 +52,23 @@ def test_the_result_of_a_pairing_for_both_teams(outcome, result):
     assert rulings.pairing_result_for(job, SECOND) == OPPOSITE[result]
 
 
+@pytest.mark.parametrize(
+    ("pairing", "ruling", "counts"),
+    [
+        ({}, "", (True, True)),
+        ({}, "blue", (True, True)),
+        ({}, "annulled", (False, False)),
+        ({"annulled": "Why"}, "", (False, False)),
+        ({"one_sided": True}, "", (True, False)),
+        ({"first_replaced_id": 1}, "", (False, True)),
+    ],
+)
+def test_a_match_counts_only_for_the_teams_for_which_its_pairing_does(pairing, ruling, counts):
+    job = Job(first=FIRST, second=SECOND, **pairing)
+    match = Match(job=job, red_is_first=True, winner="red", end="length", ruling=ruling)
+    assert (rulings.counts_for(match, FIRST), rulings.counts_for(match, SECOND)) == counts
+
+
 def test_a_job_finds_a_team_and_its_opponent():
     job = Job(first=FIRST, second=SECOND)
     for own, other in ((FIRST, SECOND), (SECOND, FIRST)):
@@ -104,6 +121,8 @@ def test_the_result_of_a_job_follows_the_rulings(scores, decisions, result):
         ((5, -3, 7), ("", "", "blue"), 1),  # The largest victory was overturned.
         ((5, -3, 7), ("", "", "draw"), 1),
         ((-9, -3, -7), ("", "", "red"), 2),  # The awarded match ended with the loser's victory.
+        ((-7, 3, 1), ("red", "", ""), 3),  # The awarded victory is as large as the real one.
+        ((1, 3, -7), ("", "", "red"), 1),
         ((9, -3, 7), ("annulled", "red", "blue"), 2),  # No match agrees.
         ((9, -3, 0), ("annulled", "draw", "blue"), 3),
     ],
@@ -112,6 +131,22 @@ def test_the_representative_agrees_with_the_outcome_after_a_ruling(scores, decis
     job = Job()
     rulings.apply_rulings(job, played(scores, decisions))
     assert job.representative == shown
+
+
+@pytest.mark.parametrize(
+    ("outcome", "scores", "decisions", "agree"),
+    [
+        ("first", (5, 3, 7), ("", "", "red"), [True, False, True]),
+        ("first", (5, 3, 7), ("draw", "blue", "annulled"), [False, False, False]),
+        ("second", (5, 3, -7), ("", "", ""), [False, True, True]),
+        ("draw", (0, None, None), ("", "", "draw"), [True, False, False]),
+    ],
+)
+def test_a_match_agrees_with_the_outcome_only_if_it_does_as_played_and_as_ruled(
+    outcome, scores, decisions, agree
+):
+    job, matches = Job(outcome=outcome), played(scores, decisions)
+    assert [rulings.agrees_with_outcome(one, job) for one in matches] == agree
 
 
 def test_a_completed_match_represents_a_job_rather_than_a_forfeit():
