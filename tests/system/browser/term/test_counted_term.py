@@ -248,7 +248,7 @@ def check_the_season(ada: Teacher) -> None:
         grade = float(row.locator("td").last.inner_text())
         assert (len(marks), round(sum(marks) / 3, 2), grade) == (3, grade, MEANT[name][0])
     tabs = ada.main.locator(".tabs a")
-    expect(tabs).to_have_text(["Season", "Settings"])
+    expect(tabs).to_have_text(["Season", "Statistics", "Settings"])
     for path in ("", "cross-table/", "settings/"):
         assert ada.page.goto(f"/tournaments/weekly-league-4-mar-2027/{path}").ok
         expect(tabs).to_have_count(0)
