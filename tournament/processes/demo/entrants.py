@@ -14,10 +14,13 @@ from tournament.processes.demo import people
 
 CRASHER = "crasher"
 ENTRANTS = (
-    *("baseline", "capsule_hunter", CRASHER, "courier", "gatekeeper", "greedy"),
+    *("baseline", "capsule_hunter", "courier", CRASHER, "gatekeeper", "greedy"),
     *("homebound", "marauder", "pathfinder", "sentinels", "tactician"),
 )
-"""Sample teams with different styles. Most have a rival of similar strength, for close matches."""
+"""Sample teams with different styles. Most have a rival of similar strength, for close matches.
+
+They are sorted like a tournament's entries, so a team has the same number in a smaller demo.
+"""
 MAX_TEAMS = len(ENTRANTS)
 CRASHER_SOURCE = """\
 \"\"\"The demo's crasher: it passes its check, and then forfeits some of its matches.\"\"\"
